@@ -30,9 +30,9 @@ constexpr std::string_view kWhyProgramsMayDiffer =
     "nor unwind tables: there the real CPU answers";
 
 bool draws_large_values(const Scenario& scenario) {
-  return std::ranges::count(scenario.variations, "large_values", &Variation::name) > 0 ||
-         scenario.cluster.warm_up == kWarmUpWithData ||
+  return scenario.cluster.warm_up == kWarmUpWithData ||
          std::ranges::any_of(scenario.variations, [](const Variation& variation) {
+           if (variation.name == "large_values" || variation.name == "longest_values") return true;
            Scenario alone;
            variation.apply(alone);
            return alone.cluster.warm_up == kWarmUpWithData;

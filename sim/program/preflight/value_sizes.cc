@@ -30,6 +30,11 @@ bool fails_beyond_refusal(const RunResult& run) {
   return run.has_ended_by_failure() && (!run.violated()->is_overdue() || run.violated()->is_loss);
 }
 
+// Many clients can't take an answer of over 64 KiB. That limit is no fault of the servers.
+bool is_read_back(const RunResult& run) {
+  return run.added_answers.ok > 0 || run.added_answers.total() == 0;
+}
+
 class ValueTrials {
  public:
   ValueTrials(const NodeKind& kind, const System& system, Scenario calm)
@@ -48,6 +53,7 @@ class ValueTrials {
         judge(run, tried);
         break;
       }
+      if (bytes > kLargeValueBytes && !is_read_back(run)) break;
       sizes_.longest = bytes;
     }
     return sizes_;

@@ -66,6 +66,10 @@ TEST_CASE_FIXTURE(Systems, "seen failures: a length is used only after a trial h
     CHECK((says("up to 16 bytes") && says("values of more than 16 bytes")));
   }
   CHECK((sweep("sizes.py {address} cuts", "s.json --seeds 2") == 1 && says(R"(bytes": 255)")));
+  system.erase("max_value_bytes");
+  scenario["variations"][0]["name"] = "longest_values";
+  CHECK((sweep("sizes.py {address} refuses", "s.json --seeds 2") == 0 && says("up to 16 bytes")));
+  CHECK((sweep("sizes.py {address} mute", "s.json --seeds 2") == 0 && says("up to 20,000 bytes")));
 }
 
 TEST_CASE_FIXTURE(Systems,

@@ -1,8 +1,9 @@
 """A store in memory for one node, with a limit on its values or its keys.
 
-    sizes.py ADDRESS [refuses|hangs|closes|cuts|aborts|collides]
+    sizes.py ADDRESS [refuses|hangs|closes|mute|cuts|aborts|collides]
 
-It is sound without a limit, and with the first three.
+It is sound without a limit, and with the first three. With `mute`, no read of over 64 KiB is
+answered, as if the client's buffer were too small.
 """
 import os
 import sys
@@ -18,6 +19,8 @@ values: dict[str, str] = {}
 def get(key: str) -> Reply:
     if LIMIT == "collides" and key not in values and len(values) > MOST_KEYS:
         key = next(iter(values))
+    if LIMIT == "mute" and len(values.get(key, "")) > 65536:
+        sys.exit()
     return found(values.get(key))
 
 
