@@ -12,7 +12,8 @@ import sys
 from json import dumps, loads
 from os import close, getpid, write
 from os import open as open_file
-from typing import Any, Dict, List, Optional
+from typing import Any, List, MutableMapping, Optional
+from weakref import WeakKeyDictionary
 
 FOLDER = os.path.dirname(__file__)
 EVENTS = os.path.join(FOLDER, "events")
@@ -25,8 +26,8 @@ USUAL_SWITCH_INTERVAL, SHORT_SWITCH_INTERVAL = 0.005, 0.000001
 MAKE_GENERATOR, STATE_OF_GENERATOR = random.Random.__init__, random.Random.getstate
 
 has_waited = False  # this process is a copy of an image
-# The random generators that the system has seeded, with the state that it gave them.
-first_states: Dict[Any, Any] = {random: random.getstate()}
+# The random generators that the system has seeded, with a hash of the state that it gave them.
+first_states: MutableMapping[Any, int] = WeakKeyDictionary({random: hash(random.getstate())})
 
 
 def tell(event: str, test: str = "", reason: str = "") -> None:
@@ -53,7 +54,7 @@ def watch_generators() -> None:
     def make(generator: Any, x: Any = None) -> None:
         MAKE_GENERATOR(generator, x)
         if x is None and type(generator) is random.Random:
-            first_states[generator] = STATE_OF_GENERATOR(generator)
+            first_states[generator] = hash(STATE_OF_GENERATOR(generator))
 
     def state_of(generator: Any) -> Any:
         if type(generator) is random.Random:
@@ -70,7 +71,7 @@ def wait_for_choice() -> None:
     setattr(random.Random, "__init__", MAKE_GENERATOR)
     setattr(random.Random, "getstate", STATE_OF_GENERATOR)
     # The tests may have seeded any other.
-    unused = [one for one, state in first_states.items() if one.getstate() == state]
+    unused = [one for one, state in first_states.items() if hash(one.getstate()) == state]
     gc.collect()
     os.kill(OWN_PID, signal.SIGSTOP)
     for generator in unused:

@@ -79,10 +79,20 @@ unittest.main()
     CHECK(nlohmann::json::parse(out).at(key) == whole.at(key));
 }
 
+TEST_CASE_FIXTURE(Suites, "python: no generator of an import is kept alive" * Needs{"python3"}) {
+  write("t.py", R"(import random, unittest, weakref
+dropped = weakref.ref(random.Random())
+class T(unittest.TestCase):
+    def test_freed(self): self.assertIsNone(dropped())
+)");
+  CHECK_MESSAGE(run("$Q test --seeds 2 --jobs 1 -- python3 -m unittest t") == 0, out);
+}
+
 TEST_CASE_FIXTURE(Suites, "python: each run seeds the generators that an import has left unused" *
                               Needs{"python3"}) {
   write("t.py", R"(import copy, random, unittest
-unused, fixed, reseeded, original = random.Random(), random.Random(7), random.Random(), random.Random()
+unused, fixed = random.Random(), random.Random(7)
+reseeded, original = random.Random(), random.Random()
 reseeded.seed(7)
 twin = copy.copy(original)
 class T(unittest.TestCase):
