@@ -61,7 +61,6 @@ struct PackedProgram {
   TestArguments test = {};
   ProgramArguments programs = {};
   sim::program::OpenFilesLimit open_files = {};
-  sim::program::TextsByName secrets = {};  // see TestKind::secrets_in_arguments()
 };
 
 void map_declared_test(const sim::JsonMapping& json, sim::program::DeclaredTest& test) {
@@ -88,8 +87,8 @@ void map_packed_program(const sim::JsonMapping& json, PackedProgram& program) {
   json.require(!invocation.words.empty(), "the command is empty");
   json["folder"].text(invocation.folder);
   map_assignments(json["variables"], invocation.variables);
-  if (json.has("secrets", !program.secrets.empty()))
-    map_assignments(json["secrets"], program.secrets);
+  if (json.has("secrets", !invocation.packed_secrets.empty()))
+    map_assignments(json["secrets"], invocation.packed_secrets);
   json["prefix"].text(program.prefix);
   if (auto& declared = invocation.declared; json.has("declared", declared.has_value()))
     map_declared_test(json["declared"], declared ? *declared : declared.emplace());
@@ -106,7 +105,7 @@ void map_packed_program(const sim::JsonMapping& json, PackedProgram& program) {
 std::unique_ptr<TestKind> load_packed_program(const PackedProgram& program) {
   std::unique_ptr<TestKind> kind = unloaded_kind(program.test, program.programs);
   kind->options.open_files = program.open_files;
-  kind->load_program(program.invocation, program.prefix, program.secrets);
+  kind->load_program(program.invocation, program.prefix);
   return kind;
 }
 
@@ -115,12 +114,9 @@ PackedProgram program_to_pack(const TestCommand& subject) {
   const std::unique_ptr<TestKind> kind = load_chosen_test(subject);
   const sim::program::TestProgram& own =
       *kind->test_of(sim::find_scenario(*kind, subject.chosen)).program;
-  PackedProgram program{own.invocation(),
-                        own.prefix(),
-                        subject.test,
-                        subject.programs,
-                        kind->options.open_files,
-                        kind->secrets_in_arguments(own)};
+  PackedProgram program{own.invocation(), own.prefix(), subject.test, subject.programs,
+                        kind->options.open_files};
+  program.invocation.packed_secrets = kind->secrets_in_arguments(own);
   program.test.is_whole = kind->options.is_whole;
   program.test.date = kind->options.date;
   program.test.memory_mib = kind->options.memory_mib;

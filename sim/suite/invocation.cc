@@ -44,6 +44,13 @@ void adopt_from_go_test(Invocation& test) {
     path.erase(0, path.find(':') + 1);
 }
 
+std::vector<FoundValue> values_in_files_of(const Invocation& test) {
+  std::vector<FoundValue> all;
+  for (const std::string& place : {test.folder, test.declared ? test.declared->project : ""})
+    if (!place.empty()) std::ranges::copy(values_around(place), std::back_inserter(all));
+  return all;
+}
+
 }  // namespace
 
 bool is_unsteady_variable(std::string_view name) {
@@ -107,13 +114,27 @@ std::string Invocation::fingerprint() const {
 }
 
 void Invocation::add_secrets(Secrets& to) const {
+  for (const auto& [name, value] : packed_secrets) {
+    if (name.starts_with('$'))
+      to.add_variable(name.substr(1), value);
+    else
+      to.add(name, value);
+  }
   for (const auto& [name, value] : variables)
     if (!starts_with_any(name, {"CARGO_PKG_", "CARGO_CRATE_"})) to.add_variable(name, value);
-  for (const std::string& place : {folder, declared ? declared->project : ""})
-    if (!place.empty())
-      for (const FoundValue& found : values_around(place))
-        add_dotenv_value(found.name, found.value, {}, to);
+  for (const FoundValue& found : values_in_files_of(*this))
+    add_dotenv_value(found.name, found.value, {}, to);
   add_typed_passwords(words, to);
+}
+
+Secrets Invocation::passwords() const {
+  Secrets all;
+  for (const auto& [name, value] : variables)
+    if (has_password(name, value)) all.add_found(name, value);
+  for (const FoundValue& found : values_in_files_of(*this))
+    if (has_password(found.name, found.value)) all.add_found(found.name, found.value);
+  add_typed_passwords(words, all);
+  return all;
 }
 
 std::string Invocation::without_values(std::string_view text) const {

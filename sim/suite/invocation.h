@@ -36,8 +36,11 @@ struct Invocation {
   // Adds the variables, except Cargo's about the package, and the values of the project's files
   // .env, which the command may read by itself.
   void add_secrets(Secrets& to) const;
-  // Returns `text` without those values. sanitized() can't recognise one after a text was cut or
-  // made a pattern, so call this before.
+  // Returns only those of them that have a password. The name of a test is stored, so it must not
+  // depend on a machine's other settings.
+  Secrets passwords() const;
+  // Returns `text` without all those values. sanitized() can't recognise one after a text was cut
+  // or made a pattern, so call this before.
   std::string without_values(std::string_view text) const;
 
   Arguments words;
@@ -46,6 +49,7 @@ struct Invocation {
   bool has_moved = false;         // a build tool has started it outside the user's working folder
   bool is_of_build_tool = false;  // `go test` or Cargo
   std::optional<DeclaredTest> declared = {};
+  TextsByName packed_secrets = {};  // see TestKind::secrets_in_arguments()
 };
 
 // Whether shells and tools change that variable by themselves. Tests do not inherit these.

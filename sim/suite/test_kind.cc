@@ -59,16 +59,10 @@ std::vector<std::string> TestKind::load(const Arguments& words,
   return notices;
 }
 
-void TestKind::load_program(Invocation program, std::string prefix, const TextsByName& secrets) {
+void TestKind::load_program(Invocation program, std::string prefix) {
   if (const std::string missing = missing_mechanism(); !missing.empty()) throw CannotRun(missing);
   invocation_ = std::move(program);
   options.workers = worker_settings(*this, {});
-  for (const auto& [name, value] : secrets) {
-    if (name.starts_with('$'))
-      mutable_traits().secrets.add_variable(name.substr(1), value);
-    else
-      mutable_traits().secrets.add(name, value);
-  }
   programs_.clear();
   TestProgram& only = programs_.emplace_back(*invocation_, std::move(prefix), options);
   if (options.is_whole)
@@ -142,6 +136,8 @@ std::vector<NamedScenario> TestKind::scenarios() const {
   std::vector<NamedScenario> all;
   for (const TestProgram& program : programs_)
     for (const Test& test : program.tests()) all.push_back({test.name, scenario_text_});
+  for (const auto& [name, test] : tests_)
+    if (name != test->name) all.push_back({name, scenario_text_, {}, /*is_default=*/false});
   return all;
 }
 

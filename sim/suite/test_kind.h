@@ -13,9 +13,10 @@ class TestKind final : public NodeKind {
   // Returns notes for the user. Throws BadInput, ScenarioError and CannotRun.
   std::vector<std::string> load(const Arguments& words, const std::set<std::string>& stored);
   // In place of load(): loads only one of the programs that an earlier load() has found. `prefix`
-  // begins the names of its tests, and `secrets` are its secrets_in_arguments().
-  void load_program(Invocation program, std::string prefix, const TextsByName& secrets);
-  // Returns the secret values in the program's arguments, by name. A variable's name has its `$`.
+  // begins the names of its tests.
+  void load_program(Invocation program, std::string prefix);
+  // Returns the secret values in the program's arguments, by name. A variable's name has its `$`. A
+  // pack stores them, since it lacks their sources.
   TextsByName secrets_in_arguments(const TestProgram& program) const;
 
   const Invocation& invocation() const { return *invocation_; }

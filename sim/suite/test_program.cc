@@ -48,7 +48,10 @@ std::uint64_t Test::together_of() const {
 }
 
 TestProgram::TestProgram(Invocation invocation, std::string prefix, const TestOptions& options)
-    : invocation_(std::move(invocation)), prefix_(std::move(prefix)), options_(options) {
+    : invocation_(std::move(invocation)),
+      prefix_(std::move(prefix)),
+      options_(options),
+      passwords_(invocation_.passwords()) {
   const std::string profile = take_option(invocation_.words, "-test.coverprofile");
   const std::string cover_folder = take_option(invocation_.words, "-test.gocoverdir");
   TextsByName variables = invocation_.variables;
@@ -87,7 +90,14 @@ std::string TestProgram::file_name() const {
 std::string TestProgram::name_of(const std::string& reported) const {
   for (const Test& test : tests_)
     if (test.is_listed() && test.is_reported_as(reported)) return test.name;
-  return reports::printable(prefix_ + reading::shown(reported, kLongestTestName));
+  return reports::printable(prefix_ +
+                            reading::shown(without_passwords(reported), kLongestTestName));
+}
+
+// A framework may put a test's parameters into its name, after a bracket or a blank.
+std::string TestProgram::without_passwords(const std::string& name) const {
+  const std::size_t parameters = std::min(name.find_first_of("[ "), name.size());
+  return name.substr(0, parameters) + passwords_.hidden_in(name.substr(parameters));
 }
 
 const FileSystem& TestProgram::disk() const {
@@ -106,7 +116,7 @@ void TestProgram::list_tests(bool may_select_none) {
   if (framework_ == nullptr) return take_as_one_test();
   std::map<std::string, int> uses;
   for (const ListedTest& listed : list(launch_)) {
-    const std::string shown = listed.name.empty() ? "(no name)" : listed.name;
+    const std::string shown = listed.name.empty() ? "(no name)" : without_passwords(listed.name);
     std::string name = reports::printable(prefix_ + reading::shown(shown, kLongestTestName));
     if (const int use = ++uses[name]; use > 1) name += " #" + std::to_string(use);
     tests_.push_back({name, Test::Scope::selected, this, listed});

@@ -97,6 +97,7 @@ class TestProgram {
   bool passes_calmly() const { return run_calmly(launch_).status == 0; }
 
  private:
+  std::string without_passwords(const std::string& name) const;
   std::vector<ListedTest> list(const Launch& launch) const;
   bool has_tests_without_list(bool may_select_none) const;
   Outputs run_calmly(const Launch& launch) const;
@@ -112,6 +113,7 @@ class TestProgram {
   Invocation invocation_;
   std::string prefix_;
   const TestOptions& options_;
+  Secrets passwords_;
   SystemCommand command_;
   Launch launch_;  // the command as the user typed it
   const Framework* framework_ = nullptr;

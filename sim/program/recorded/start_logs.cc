@@ -26,6 +26,7 @@ void add_line(LogLines& log, std::string_view line) {
   constexpr std::size_t kMostLines = 400, kMostColumns = 300;
   if (log.size() == kMostLines) log.erase(log.begin());
   log.emplace_back(line.substr(0, kMostColumns));
+  if (line.size() > kMostColumns) log.back() += "...";  // or a secret's beginning would show
 }
 
 bool has_alarm(const StartLogs& logs, const LogLines& alarms) {
@@ -45,7 +46,8 @@ LogLines telling_lines(const StartLogs& logs, const LogLines& alarms) {
   return last == logs.rend() ? LogLines() : up_to(*last, last->end());
 }
 
-// A word with a digit may be an address or a random name, so all of it is left out.
+// A word with a digit may be an address or a random name, so all of it is left out. So is one that
+// was cut.
 std::string steady_part(std::string_view text, const LogLines& lines) {
   constexpr std::size_t kShortest = 4;
   std::string best;
@@ -58,7 +60,7 @@ std::string steady_part(std::string_view text, const LogLines& lines) {
   for (std::size_t begin = 0, at = 0; at < text.size();) {
     const std::size_t end = std::min(text.find(' ', at), text.size());
     const std::string_view word = text.substr(at, end - at);
-    const bool varies = word.find_first_of("0123456789") != word.npos;
+    const bool varies = word.find_first_of("0123456789") != word.npos || word.ends_with("...");
     if (!varies) offer(text.substr(begin, end - begin - (word.ends_with(';') ? 1 : 0)));
     at = end + 1;
     if (varies || word.ends_with(';')) begin = at;

@@ -75,23 +75,38 @@ void add_values_within(const fs::path& folder, int levels, std::vector<FoundValu
   for (const fs::path& file : files) add_values_of_file(file, to);
 }
 
+LinePattern word_for_password_and(const std::string& rest) {
+  return LinePattern(
+      "(?i)((?<![a-z])(auth|cookie|creds|pin|salt)|credentials?|key|pass(phrase|wd|word)?|pwd?|"
+      "secret|token)" +
+      rest);
+}
+
+// API_KEY_PROD does, but not MAX_KEYS or TOKEN_TTL.
+bool names_password(const std::string& name) {
+  static const LinePattern ends_in_word = word_for_password_and(
+      "([^a-z]+(dev(elopment)?|local|new|old|primary|prod(uction)?|replica|ro|rw|staging|test|v))*"
+      "[^a-z]*$");
+  return ends_in_word.is_in(name);
+}
+
 }  // namespace
 
+bool has_password(const std::string& name, const std::string& value) {
+  static const LinePattern url("://[^/:]*:[^/]+@");
+  return url.is_in(value) ||
+         (names_password(name) && value.size() >= kLongValueBytes && !is_well_known(value));
+}
+
 bool is_hidden_value(const std::string& name, const std::string& value) {
-  static const std::string kWord =
-      "(?i)((?<![a-z])(auth|cookie|creds|pin|salt)|credentials?|key|pass(phrase|wd|word)?|pwd?|"
-      "secret|token)";
-  // A number is a secret in API_KEY_PROD, but not in MAX_KEYS or TOKEN_TTL.
-  static const LinePattern ends_in_word(kWord +
-                                        "([^a-z]+(dev(elopment)?|local|new|old|primary|prod(uction)"
-                                        "?|replica|ro|rw|staging|test|v))*[^a-z]*$");
-  static const LinePattern has_word(kWord + "s?(?![a-z])|passw|secret"), number(R"(^[\d.:]+$)");
+  static const LinePattern has_word = word_for_password_and("s?(?![a-z])|passw|secret");
+  static const LinePattern number(R"(^[\d.:]+$)");
   // Settings such as "node1", "512Mi", "db:5432" and "./data" have none of these forms.
   static const LinePattern random(R"([^-\w./:,?&[\]~]|:[A-Za-z]|[A-Za-z]\d+[A-Za-z]|\d[A-Za-z]+\d|)"
                                   R"(^(?=.*[A-Z])(?=.*[a-z])\D.*\d)");
   if (value.size() >= kLongValueBytes) return value != "localhost" && value != "127.0.0.1";
   return !value.empty() && !is_well_known(value) &&
-         (ends_in_word.is_in(name) || (has_word.is_in(name) && !number.is_in(value)) ||
+         (names_password(name) || (has_word.is_in(name) && !number.is_in(value)) ||
           random.is_in(value));
 }
 

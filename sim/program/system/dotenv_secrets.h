@@ -9,6 +9,10 @@
 
 namespace quorate::sim::program {
 
+// Returns whether a value is surely no mere setting: a URL with a password, or a long value whose
+// name says that it is a password.
+bool has_password(const std::string& name, const std::string& value);
+
 // Returns whether a value of a file .env is hidden. Each long one is, except the names of the
 // loopback address. A short one is if its name or its form suggests a password.
 bool is_hidden_value(const std::string& name, const std::string& value);

@@ -34,7 +34,7 @@ struct LargeSuite : Suites {
   void load(const Arguments& words) {
     Invocation invocation = Invocation::here(words);
     invocation.folder = path();
-    kind.load_program(invocation, "", {});
+    kind.load_program(invocation, "");
   }
 
   // Sweeps with a clock that stands still. It shows once that the time is nearly over, and it runs

@@ -140,6 +140,33 @@ TEST_CASE_FIXTURE(PlantedSecrets, "planted secrets: nor has that of a system on 
   check_nothing_leaks("screen");
 }
 
+TEST_CASE_FIXTURE(PlantedSecrets,
+                  "planted secrets: the parameter of a test has no password" * Needs{"pytest-3"}) {
+  plant(1, /*is_for_system=*/false);
+  shell += "export API_TOKEN=" + secrets.emplace_back("madeup-token") + " STAGE=development; ";
+  write("project/test_it.py", R"(import os, pytest
+values = [os.environ[name] for name in ("OSCAR", "API_TOKEN", "STAGE")]
+values += [line[5:-1] for line in open(".env") if line.startswith("ECHO=")]
+@pytest.mark.parametrize("value", ["+".join(values)])
+def test_login(value): raise RuntimeError(open("leak").read()))");
+  write_all_formats("test", "-- pytest-3 -p no:cacheprovider test_it.py");
+  check_nothing_leaks();
+  CHECK(run("grep -F '+{secret:API_TOKEN}+development+{secret:ECHO}]' all/junit.xml") == 0);
+}
+
+TEST_CASE_FIXTURE(PlantedSecrets, "planted secrets: a report cuts no line amid one") {
+  if (!has_system_tools({"ip"}) || !can_make_namespaces()) return;
+  write(".env", "TOKEN=madeup-" + std::string(400, 'z') + '\n');
+  write("node.sh", R"sh(. ./.env; test -e lock && echo "error: bad token $TOKEN" && exit 1
+      touch lock; sync; sleep 9999)sh");
+  write("system.json", R"({"project": ".", "nodes": 2, "run": "bash node.sh", )" + kKnocks + '}');
+  write("s.json", R"({"about": "A restart.", "faults": [{"fault": "crash", "kills": true,
+      "node": "node-1", "at_ms": 200, "restart_after_ms": 5}]})");
+  REQUIRE(run("$Q replay s.json system.json --tries 1 --report bug.md") == 1);
+  CHECK(run("grep -F 'bad token {secret:TOKEN}' bug.md") == 0);
+  CHECK_MESSAGE(run("grep madeup bug.*") == 1, out);
+}
+
 TEST_CASE_FIXTURE(Suites, "planted secrets: a printed command names its variables, and works") {
   run("mkdir inventory; echo APP=inventory >.env");
   write("inventory/t.sh", R"(test "$1" != --token=madeup-token)");
@@ -184,6 +211,10 @@ TEST_CASE_FIXTURE(Suites,
   REQUIRE(run(test + "--pack p" + words + " madeup7") == 1);
   CHECK(run("rm .env; QUORATE_CACHE=$PWD/cache $Q replay p") == 1);
   CHECK_MESSAGE((out + err).find("madeup") == std::string::npos, out, err);
+  CHECK(run("QUORATE_CACHE=$PWD/cache $Q replay p --json") == 1);
+  CHECK_MESSAGE((out + err).find("madeup") == std::string::npos, out, err);
+  REQUIRE(run("export DB=p://app:madeup-word@db; " + test + "--pack q -- sh t.sh $DB") == 1);
+  CHECK_MESSAGE(run("QUORATE_CACHE=$PWD/cache $Q replay q") == 1, err);
 }
 
 TEST_CASE_FIXTURE(Suites, "planted secrets: only its owner may read a copy of a private file") {
