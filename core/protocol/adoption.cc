@@ -38,7 +38,6 @@ bool Adoption::given(NodeState& node, Time now, const PeerSaid& event, const Giv
     agreed_ = scan.record.lsn;
     records = records.subspan(scan.size);
   }
-  // Whoever has nothing more has lost what it voted with: the time for it will pass.
   return has(node, now, agreed_, give.records > 0, out);
 }
 
@@ -48,8 +47,6 @@ bool Adoption::has(NodeState& node, Time now, Lsn lsn, bool asks_on, Effects& ou
     if (asks_on) ask_after(node, now, agreed_, out);
     return false;
   }
-  // The voter may have lost its tail since, and with it the cut of an older log that is as long.
-  if (node.log.wal().last_generation() < best_.generation) return false;
   out.note(FactKind::adopted, best_.node, node.log.last());
   return true;
 }

@@ -5,7 +5,8 @@
 // one for what follows a place where both may agree, and takes it over whole: what it has in common
 // stays untouched, its own tail is cut where it differs, and only when all of it is here does the
 // winner commit it, with a first entry of its own generation. A node that has voted for us takes
-// records from nobody else before a newer generation, so the log stands still meanwhile.
+// records from nobody else before a newer generation, so the log stands still meanwhile. Only
+// corruption can change it, which the voter's next hello shows; then the winner gives up.
 // Source: the book's Jupiter, who finds B1 on Saturn; Viewstamped Replication's view change.
 #pragma once
 
@@ -19,7 +20,7 @@ class Adoption {
  public:
   explicit Adoption(const BestLog& best) : best_(best) {}
 
-  NodeId source() const { return best_.node; }
+  const BestLog& source() const { return best_; }
   bool takes_snapshot() const { return intake_.is_under_way(); }
 
   // At the beginning, and again when the source has come back.

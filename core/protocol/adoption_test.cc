@@ -344,3 +344,30 @@ TEST_CASE("adoption: under most_up_to_date, nothing is taken over") {
   CHECK(said.find("fetch") == std::string::npos);
   CHECK(seat.entries() == "+@2");
 }
+
+// Corruption of a cut brings the records back that it had removed.
+TEST_CASE("adoption: a source that comes back with another log is not copied") {
+  for (const char* const now : {"2@1", "9@1", "2@2", "0"}) {
+    INFO(std::string(now));
+    Winner winner("a@1 b@2", "4@2");
+    winner.gone(2);
+    winner.hello(2, now, 3);
+    CHECK(winner.sent().find("fetch") == std::string::npos);
+    winner.gives(2, "1@1", "x@1", 2);
+    CHECK((winner.role() == "follows" && winner.entries() == "a@1 b@2"));
+  }
+}
+
+TEST_CASE("adoption: nor is one whose log has changed before the election was won") {
+  Seat seat("a@1 b@2", seat_config(5, ElectionRule::adopt));
+  seat.stand();
+  seat.would(2, 3);
+  seat.would(3, 3);
+  seat.sync();
+  seat.votes(2, 3, "4@2");
+  seat.gone(2);
+  seat.hello(2, "2@1", 3);
+  seat.votes(3, 3, "1@1");
+  CHECK(seat.sent().find("fetch") == std::string::npos);
+  CHECK(seat.role() != "leads");
+}

@@ -50,8 +50,14 @@ void Candidate::ask_all(NodeState& node, Time now, Effects& out) {
     if (node.links.is_connected(NodeId(n))) ask(node, now, NodeId(n), out);
 }
 
-void Candidate::connected(NodeState& node, Time now, NodeId peer, Effects& out) {
-  if (has_asked_) ask(node, now, peer, out);
+void Candidate::connected(NodeState& node, Time now, const PeerConnected& event, Effects& out) {
+  if (!has_asked_) return;
+  if (is_pre_ || node.config.election != ElectionRule::adopt || !best_.is_lost(event))
+    return ask(node, now, event.peer, out);
+  // The second best log is not known, so all vote again.
+  tally_ = {};
+  has_asked_ = false;
+  synced(node, now, out);
 }
 
 bool Candidate::count(NodeState& node, NodeId voter, Ballot ballot, Effects& out) {

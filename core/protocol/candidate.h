@@ -19,13 +19,20 @@ struct BestLog {
   NodeId node;
   Lsn last;
   Generation generation;  // of that record
+
+  // Returns whether that voter has come back with another log. Corruption may have undone a cut, so
+  // its records could replace committed ones.
+  bool is_lost(const PeerConnected& event) const {
+    return event.peer == node &&
+           (event.hello.last_lsn != last || event.hello.last_generation != generation);
+  }
 };
 
 class Candidate {
  public:
   // Begins, or begins anew when the time is over without a winner.
   void stand(NodeState& node, Time now, Effects& out);
-  void connected(NodeState& node, Time now, NodeId peer, Effects& out);
+  void connected(NodeState& node, Time now, const PeerConnected& event, Effects& out);
   [[gnu::noinline]] void synced(NodeState& node, Time now, Effects& out);
   [[gnu::noinline]] void voted(NodeState& node, Time now, NodeId voter, const Vote& vote,
                                Effects& out);

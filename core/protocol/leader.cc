@@ -122,7 +122,10 @@ void Leader::connected(NodeState& node, Time now, const PeerConnected& event, Ef
   follower.asked = false;
   follower.shipped = Lsn();
   follower.take_hello(event.hello, event.generation);
-  if (adoption_ && adoption_->source() == event.peer) adoption_->ask(node, now, out);
+  if (adoption_ && adoption_->source().is_lost(event))
+    is_over_ = StepDown::no_log;
+  else if (adoption_ && adoption_->source().node == event.peer)
+    adoption_->ask(node, now, out);
   if (restore_) {
     greet(node, now, follower, out);
     continue_restore(node, now, out);

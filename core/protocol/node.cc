@@ -97,7 +97,7 @@ void Node::on(Time now, const PeerConnected& event, Effects& out) {
   if (auto* leader = std::get_if<Leader>(&role_))
     leader->connected(state_, now, event, out);
   else if (auto* candidate = std::get_if<Candidate>(&role_))
-    candidate->connected(state_, now, event.peer, out);
+    candidate->connected(state_, now, event, out);
   else
     std::get<Follower>(role_).connected(state_, now, event, out);
 }

@@ -19,6 +19,22 @@ TEST_CASE("rare damage: damage is beyond the budget once the snapshot that cover
     "expect": {"ok": 6}})");
 }
 
+TEST_CASE("rare damage: a break undoes a truncation of the log that a winner adopts") {
+  passes(R"(
+    {"about": "x", "profile": "replicated_log", "seed": 1040, "cluster": {"election": "adopt",
+    "election_timeout_ms": {"min": 100, "max": 250}, "eager_percent": 100},
+    "network": {"delay": 200, "split_percent": 0, "join_percent": 0,
+    "short_write_percent": 0}, "disk": {"sync": 100}, "clock": {"drift_ppm": {"min": -200000,
+    "max": 200000}}, "workload": {"clients": 2, "writes": 2, "stays_percent": 100},
+    "faults": [{"fault": "slow_disk", "at_ms": 200, "node": "node-2", "for_ms": 200,
+    "by_us": 100000}, {"fault": "damage_disk", "after": {"node": "node-2", "did": "vote"},
+    "node": "node-2", "among_last": 8}, {"fault": "crash", "after": {"node": "node-2",
+    "did": "vote"}, "node": "node-2", "restart_after_ms": 0, "kills": true},
+    {"fault": "crash", "after": {"did": "sync", "from_ms": 1, "wait_us": 1000},
+    "node": "node-2", "restart_after_ms": 35, "kills": true}, {"fault": "churn", "at_ms": 200,
+    "node": "node-3", "for_ms": 911, "by_us": 97284}]})");
+}
+
 TEST_CASE("rare damage: a fetch that waits for room in a socket is under way") {
   passes(R"(
     {"about": "x", "seed": 3, "network": {"delay": 200, "split_percent": 0, "join_percent": 0,
