@@ -102,6 +102,8 @@ TEST_CASE("formats: CTest's verdict counts for the frameworks that it has repeat
   const std::string failure = "FAILED (errors=1)",
                     pass = "100% tests passed, 0 tests failed out of 1";
   CHECK_FALSE(has_failure(Output({failure, pass})));
+  CHECK_FALSE(has_failure(Output({"Test project /b", failure, pass})));
+  CHECK(has_failure(Output({failure, "Test project /b", pass})));
   CHECK(has_failure(Output({pass, failure})));
   CHECK(has_failure(Output({failure, "0% tests passed, 1 tests failed out of 1"})));
 }
