@@ -32,6 +32,7 @@ TestKind::TestKind()
 std::vector<std::string> TestKind::load(const Arguments& words,
                                         const std::set<std::string>& stored) {
   invocation_ = Invocation::here(words);
+  options.stored_tests = stored;
   options.workers = worker_settings(*this, {});
   const TestProgram& typed = programs_.emplace_back(*invocation_, "", options);
   if (const std::string missing = missing_mechanism(); !missing.empty()) throw CannotRun(missing);

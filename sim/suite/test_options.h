@@ -3,6 +3,7 @@
 
 #include <functional>
 #include <optional>
+#include <set>
 #include <string>
 
 #include "sim/suite/lone_command.h"
@@ -25,6 +26,7 @@ struct TestOptions {
   Demands demands = {};
   WorkerSettings workers = {};  // for auxiliary runs, such as the one that lists the tests
   std::string pack = {};        // the file from which the test is loaded, if any
+  std::set<std::string> stored_tests = {};  // those that saved failures or --test refer to
 
   // These are for a single run.
   std::string files_to = {};

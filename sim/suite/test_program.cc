@@ -90,14 +90,18 @@ std::string TestProgram::file_name() const {
 std::string TestProgram::name_of(const std::string& reported) const {
   for (const Test& test : tests_)
     if (test.is_listed() && test.is_reported_as(reported)) return test.name;
-  return reports::printable(prefix_ +
-                            reading::shown(without_passwords(reported), kLongestTestName));
+  return name_for(reported);
 }
 
-// A framework may put a test's parameters into its name, after a bracket or a blank.
-std::string TestProgram::without_passwords(const std::string& name) const {
-  const std::size_t parameters = std::min(name.find_first_of("[ "), name.size());
-  return name.substr(0, parameters) + passwords_.hidden_in(name.substr(parameters));
+// A framework may put a test's parameters into its name, after a bracket or a blank. A name that is
+// stored stays, since it may be from a machine on which that value was no password.
+std::string TestProgram::name_for(const std::string& listed) const {
+  const auto named = [this](const std::string& text) {
+    return reports::printable(prefix_ + reading::shown(text, kLongestTestName));
+  };
+  if (options_.stored_tests.contains(named(listed))) return named(listed);
+  const std::size_t parameters = std::min(listed.find_first_of("[ "), listed.size());
+  return named(listed.substr(0, parameters) + passwords_.hidden_in(listed.substr(parameters)));
 }
 
 const FileSystem& TestProgram::disk() const {
@@ -116,8 +120,7 @@ void TestProgram::list_tests(bool may_select_none) {
   if (framework_ == nullptr) return take_as_one_test();
   std::map<std::string, int> uses;
   for (const ListedTest& listed : list(launch_)) {
-    const std::string shown = listed.name.empty() ? "(no name)" : without_passwords(listed.name);
-    std::string name = reports::printable(prefix_ + reading::shown(shown, kLongestTestName));
+    std::string name = name_for(listed.name.empty() ? "(no name)" : listed.name);
     if (const int use = ++uses[name]; use > 1) name += " #" + std::to_string(use);
     tests_.push_back({name, Test::Scope::selected, this, listed});
   }

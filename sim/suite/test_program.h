@@ -97,7 +97,7 @@ class TestProgram {
   bool passes_calmly() const { return run_calmly(launch_).status == 0; }
 
  private:
-  std::string without_passwords(const std::string& name) const;
+  std::string name_for(const std::string& listed) const;
   std::vector<ListedTest> list(const Launch& launch) const;
   bool has_tests_without_list(bool may_select_none) const;
   Outputs run_calmly(const Launch& launch) const;

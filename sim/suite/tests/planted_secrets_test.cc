@@ -154,6 +154,17 @@ def test_login(value): raise RuntimeError(open("leak").read()))");
   CHECK(run("grep -F '+{secret:API_TOKEN}+development+{secret:ECHO}]' all/junit.xml") == 0);
 }
 
+TEST_CASE_FIXTURE(Suites, "planted secrets: a saved test keeps its name" * Needs{"pytest-3"}) {
+  write("test_it.py", R"(import pytest
+@pytest.mark.parametrize("url", ["p://app:madeup@db"])
+def test_parse(url): assert False)");
+  const std::string test = " $Q test --seeds 1 --jobs 1 --failures kept -- pytest-3 test_it.py";
+  REQUIRE(run(test) == 1);
+  REQUIRE(run("URL=p://app:madeup@db" + test) == 1);
+  run("ls kept/*.json | wc -l");
+  CHECK(out == "1\n");
+}
+
 TEST_CASE_FIXTURE(PlantedSecrets, "planted secrets: a report cuts no line amid one") {
   if (!has_system_tools({"ip"}) || !can_make_namespaces()) return;
   write(".env", "TOKEN=madeup-" + std::string(400, 'z') + '\n');
