@@ -48,6 +48,7 @@ enum class Bug : std::uint8_t {
   speaks_before_generation_is_durable,  // A crash would let the leader use the generation again.
   serves_at_once,                       // The log must first be on a quorum again.
   writes_while_overtaking,              // A quorum must know of each generation that has records.
+  serves_without_noop,                  // An absent follower's record could win the next restore.
   takes_damage_for_the_end,             // A break before the mark is a loss, whatever follows it.
   takes_lost_page_for_damage,           // Unsynced pages reach the disk in any order, on all nodes.
   mark_lags_behind,                     // An ack would rest on bytes that look like a torn tail.

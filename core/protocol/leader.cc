@@ -29,6 +29,7 @@ void Leader::continue_restore(NodeState& node, Time now, Effects& out) {
 void Leader::overtake(NodeState& node, Generation generation, Effects& out) {
   announced_ = false;
   needs_acceptance_ = !node.planted(Bug::writes_while_overtaking);
+  needs_entry_ = needs_entry_ && !writes_.is_open();
   generation_start_ = node.log.last();
   node.log.enter(generation.next());
   out.note(FactKind::generation_entered, NodeId(), node.log.last(), node.log.generation().value());
@@ -44,6 +45,8 @@ void Leader::begin_generation(NodeState& node, Time now, Effects& out) {
   const Generation next =
       restore_ ? restore_->unused_generation(node) : node.log.generation().next();
   needs_acceptance_ = restore_ || !node.log.generation().is_none();
+  needs_entry_ = node.doubt.lasts() && node.log.last() > node.log.wal().base() &&
+                 node.log.wal().last_generation().next() < next && !node.planted(Bug::serves_without_noop);
   restore_.reset();
   node.origin_search.close();
   if (!node.planted(Bug::keeps_generation) || node.log.generation().is_none()) {
@@ -164,17 +167,19 @@ void Leader::apply_backlog(NodeState& node, Effects& out) {
   advance(node, out);
 }
 
-void Leader::serve_if_ready(const NodeState& node, Effects& out) {
+void Leader::serve_if_ready(NodeState& node, Effects& out) {
   if (writes_.has_backlog(node)) return;
   const auto acks = std::ranges::count(writes_.followers(), true, &Progress::has_acked);
   const bool is_accepted = !needs_acceptance_ || acks >= WritePath::acks_needed(node);
+  if (needs_entry_ && is_accepted && node.log.last() == generation_start_)
+    WritePath::append_noop(node, out);
   const bool has_quorum = is_accepted && node.high_water_mark >= first_awaited(node);
   if (!has_quorum && !node.planted(Bug::serves_at_once)) return;
   QUORATE_INVARIANT(node, node.log.applied() >= generation_start_,
                     "a leader serves only when it has applied the log that it began with");
   needs_acceptance_ = false;
   writes_.open();
-  out.note(FactKind::serving, NodeId(), generation_start_);
+  out.note(FactKind::serving, NodeId(), needs_entry_ ? first_awaited(node) : generation_start_);
 }
 
 // ---- when time has passed
@@ -205,7 +210,8 @@ void Leader::append_refused(NodeState& node, Time now, ByteCount writes, Effects
   if (node.config.elects() && node.log.wal().last_generation() < node.log.generation())
     is_over_ = StepDown::disk_full;
   // Without room for its generation, or for what its followers give back, it can't lead at all.
-  if (!announced_ && !node.config.elects()) out.halt = true;
+  const bool lacks_entry = needs_entry_ && node.log.last() <= generation_start_;
+  if ((!announced_ && !node.config.elects()) || lacks_entry) out.halt = true;
   writes_.append_refused(node, out);
   if (node.config.elects() && is_serving() && !writes.is_none() &&
       !node.planted(Bug::full_leader_stays))

@@ -64,10 +64,10 @@ class Leader {
   void greet(NodeState& node, Time now, Progress& follower, Effects& out);
   // Commits what it can, and begins to serve if that was all that was missing.
   void advance(NodeState& node, Effects& out);
-  [[gnu::noinline]] void serve_if_ready(const NodeState& node, Effects& out);
-  // What must be committed before it serves: its log, and an elected leader's own first entry.
+  [[gnu::noinline]] void serve_if_ready(NodeState& node, Effects& out);
+  // What must be committed before it serves: its log, and its own first entry if it needs one.
   Lsn first_awaited(const NodeState& node) const {
-    return node.config.elects() ? generation_start_.next() : generation_start_;
+    return node.config.elects() || needs_entry_ ? generation_start_.next() : generation_start_;
   }
 
   [[gnu::noinline]] void other_message(NodeState& node, Time now, const PeerSaid& event,
@@ -91,6 +91,10 @@ class Leader {
   // known to a quorum. Otherwise it could take that generation again after the loss of its tail.
   // Only a first generation that has begun without any doubt need not wait.
   bool needs_acceptance_ = false;
+  // A fixed leader has restored a log in doubt, and a later generation may have written other
+  // records at its end. Those would win the next restore, so a noop must outrank them before a
+  // reader sees this log (Raft, figure 8).
+  bool needs_entry_ = false;
 };
 
 }  // namespace quorate

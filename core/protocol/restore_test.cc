@@ -213,7 +213,7 @@ TEST_CASE("restore: a follower with a new disk is no witness against the rest of
 TEST_CASE("restore: the generation in the mark does not void the followers' older records") {
   Cluster c(2);
   write_five(c).restart(1).kill(1).damage(1, 3).start(1).kill(1).start(1);
-  CHECK(c.logs() == "1 2 3 4 5 | 1 2 3 4 5 | 1 2 3 4 5");
+  CHECK(c.logs() == "1 2 3 4 5 @3 | 1 2 3 4 5 @3 | 1 2 3 4 5 @3");  // with the leader's noop
 }
 
 TEST_CASE("restore: a follower that says hello again after its repair becomes a witness") {

@@ -34,6 +34,12 @@ void WritePath::append(NodeState& node, Time now, const ClientRequest& write, Ef
   pending_.push({lsn, node.began(now, write), write.client, write.sequence, op != Op::set});
 }
 
+void WritePath::append_noop(NodeState& node, Effects& out) {
+  const std::uint64_t origin = origin_of(node.config.cluster) << kOriginAt;
+  const Lsn lsn = node.log.append(ClientId(), origin, Op::noop, {}, {});
+  out.note(FactKind::appended, NodeId(), lsn, node.log.generation().value());
+}
+
 // ---- 2. ship
 
 void WritePath::ship(NodeState& node, Time now, Lsn generation_start, Effects& out) {

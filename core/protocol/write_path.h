@@ -36,6 +36,7 @@ class WritePath {
 
   // 1. Appends the record of a write, whose wait begins. Requires is_open().
   void append(NodeState& node, Time now, const ClientRequest& write, Effects& out);
+  static void append_noop(NodeState& node, Effects& out);  // of a fixed leader
   // 2. Sends each follower the records that it lacks. Call it at the end of each turn, once the
   // generation is durable. `generation_start` is the last LSN before that generation.
   void ship(NodeState& node, Time now, Lsn generation_start, Effects& out);

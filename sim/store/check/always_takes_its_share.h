@@ -19,7 +19,10 @@ class AlwaysTakesItsShare : public Diagnostic {
       "always_takes_its_share", "S23", kAnyLeader,
       "a node keeps at most max_waits requests waiting, and does not hold up a pipeline of writes"};
 
-  void on(const event::Started& started) { forwards_[started.node] = 0; }
+  void on(const event::Started& started) {
+    forwards_[started.node] = 0;
+    if (started.node == kLeader) settled_ = Lsn(UINT64_MAX);  // nothing waits until it serves
+  }
   void on(const event::Decided<FactKind::forward_ended>& fact) { --forwards_[fact.node]; }
   void on(const event::Decided<FactKind::forwarded>& fact) {
     waits_for(fact.node, ++forwards_[fact.node]);

@@ -90,8 +90,10 @@ class AlwaysWorkIsUnderWay : public Diagnostic {
 
   bool is_in_office(NodeId leader) const {
     const DiskLog& own = log(leader);
+    // The doubt of a fixed leader may last until a quorum has accepted its generation.
     if (evidence().is(kFixedLeader))
-      return !health().doubts_tail(leader) && health().is_idle(leader);
+      return health().is_idle(leader) && (!health().doubts_tail(leader) ||
+                                          entered_at_[leader] > health().running_since(leader));
     return own.record(own.last()).generation == own.generation();
   }
   // Whether `peer` is idle, with nothing in flight to or from `node`. `node` itself may be syncing.

@@ -143,6 +143,7 @@ const Catches kCatches[] = {
     {"full_disk_beside_a_full_window", {"quorum_is_one"}},
     {"new_disk_meets_a_refused_write", {"announces_refused_record"}},
     {"write_while_the_leader_overtakes", {"writes_while_overtaking"}},
+    {"recovered_write_stays_once_read", {"serves_without_noop"}},
 };
 
 constexpr std::uint64_t kSeedsForAMistake = 200;
