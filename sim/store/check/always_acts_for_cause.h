@@ -1,9 +1,9 @@
 // Checks that each costly step has a cause. The cluster recovers from a needless stop, election or
 // write, so no other check would notice.
 //
-// S22: A node stops only after an I/O error, or if it has no disk space for the generation that it
-// must enter at its start. It syncs only if something is not yet durable, and its start does not
-// disrupt an elected leader.
+// S22: A node stops only after an I/O error, or if it has no disk space for the records with which
+// it must begin a generation at its start. It syncs only if something is not yet durable, and its
+// start does not disrupt an elected leader.
 #pragma once
 
 #include <utility>
@@ -27,12 +27,17 @@ class AlwaysActsForCause : public Diagnostic {
     if (evidence().servers->is_foreign(down.node)) return;  // It halts when foreign_folder ends.
     const bool needs_generation = evidence().is(kFixedLeader) && down.node == kLeader;
     // A fixed leader may need a further generation, to overtake one that damage left on a follower.
-    const bool has_it = life.has_generation && evidence().bit_flipped == 0;
+    // In doubt it may need a noop.
+    const bool has_it = life.has_generation && evidence().bit_flipped == 0 && !life.is_in_doubt;
     if (!needs_generation || has_it || disk.full_until < life.began_at)
       near_miss("{} has stopped, although its disk has not failed", down.node);
   }
 
+  void on(const event::Decided<FactKind::doubt_begun>& fact) {
+    lives_[fact.node].is_in_doubt = true;
+  }
   void on(const event::Decided<FactKind::doubt_ended>& fact) {
+    lives_[fact.node].is_in_doubt = false;
     lives_[fact.node].has_new_mark = true;
   }
   void on(const event::Synced& sync) {
@@ -64,6 +69,7 @@ class AlwaysActsForCause : public Diagnostic {
     Time began_at;
     bool has_generation = false;  // the node has written a generation record since `began_at`
     bool has_new_mark = false;    // the end of its doubt may need a sync of its own
+    bool is_in_doubt = false;
   };
 
   PerPeer<Life> lives_{};

@@ -11,7 +11,7 @@ class AlwaysReadsCommitted : public Guarantee {
                                 "a read shows what is on a quorum, and nothing older than was OK'd "
                                 "before it; del, incr and append count right"};
 
-  void on(const event::Answered& answered) const {
+  void on(const event::Answered& answered) {
     if (answered.outcome != Outcome::ok) return;
     if (answered.request.op == OperationKind::del)
       removed(answered.request.key, answered.exchange.lsn, answered.reply.integer);
@@ -20,11 +20,11 @@ class AlwaysReadsCommitted : public Guarantee {
   }
 
  private:
-  [[gnu::noinline]] void read(const event::Answered& answered) const {
+  [[gnu::noinline]] void read(const event::Answered& answered) {
     const std::string& key = answered.request.key;
     const StoreEvidence::Reading found =
         evidence().reading(key, answered.reply, answered.exchange.ok_before, Lsn());
-    if (found.is_right) return;
+    if (found.is_right) return must_keep(found.shown);
     if (!found.missed.is_none())
       violate("a read of \"{}\" did not show {}, which was answered OK before the read began",
               shown(key), found.missed);
@@ -32,6 +32,15 @@ class AlwaysReadsCommitted : public Guarantee {
       violate("a read of \"{}\" showed {} before it was on a quorum", shown(key), found.too_early);
     else
       violate("a read of \"{}\" showed a value that no client has written", shown(key));
+  }
+
+  // A write that a client has read must stay, even if it was never confirmed.
+  void must_keep(Lsn lsn) {
+    if (!seen_.is_none() && !log(kLeader).has(seen_, chain_of_seen_))
+      violate("the leader answers a read without {}, which an earlier read had shown", seen_);
+    if (lsn <= seen_) return;
+    seen_ = lsn;
+    chain_of_seen_ = log(kLeader).record(lsn).chain;
   }
 
   [[gnu::noinline]] void updated(const event::Answered& answered) const {
@@ -50,6 +59,9 @@ class AlwaysReadsCommitted : public Guarantee {
       violate("the del of {} was answered {}, but removed {}", lsn, count,
               was_absent ? "0 keys" : "1 key");
   }
+
+  Lsn seen_;  // the latest write that a read has shown
+  std::uint64_t chain_of_seen_ = 0;
 };
 
 }  // namespace quorate::sim

@@ -141,7 +141,7 @@ StoreEvidence::Reading StoreEvidence::reading(std::string_view key, const RespRe
       if (is_shown && reply.kind != RespKind::nil) found.too_late = write.lsn;
       continue;
     }
-    if (is_shown && is_on_quorum(write.lsn)) return {true};
+    if (is_shown && is_on_quorum(write.lsn)) return {true, write.lsn};
     if (is_shown) found.too_early = write.lsn;
     if (write.lsn <= from) found.missed = write.lsn;
   }

@@ -106,6 +106,7 @@ struct StoreEvidence : Evidence, RunTotals {
   // A read's answer, compared with the writes to its key in the leader's log.
   struct Reading {
     bool is_right = false;
+    Lsn shown = {};      // the write that a right answer shows, if any
     Lsn missed = {};     // a write that the answer should have included
     Lsn too_early = {};  // the write that the answer shows, if it is not on a quorum
     Lsn too_late = {};   // the write that the answer shows, if it is not before `before`

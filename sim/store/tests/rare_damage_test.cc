@@ -35,6 +35,18 @@ TEST_CASE("rare damage: a break undoes a truncation of the log that a winner ado
     "node": "node-3", "for_ms": 911, "by_us": 97284}]})");
 }
 
+TEST_CASE("rare damage: a fixed leader stops if it has no room for its noop") {
+  passes(R"(
+    {"about": "x", "seed": 270106501112653, "cluster": {"followers": 1},
+    "network": {"delay": 200, "split_percent": 0, "join_percent": 0,
+    "short_write_percent": 0}, "disk": {"sync": {"min": 100, "max": 12000}},
+    "workload": {"writes": 1}, "faults": [{"fault": "crash", "after": {"did": "append",
+    "from_ms": 5}, "node": "actor", "restart_after_ms": 0, "kills": true}, {"fault": "crash",
+    "after": {"did": "append", "from_ms": 1}, "node": "leader", "restart_after_ms": 0},
+    {"fault": "disk_full", "after": {"did": "start", "from_ms": 19}, "node": "actor",
+    "for_ms": 50, "room_bytes": 60}]})");
+}
+
 TEST_CASE("rare damage: a fetch that waits for room in a socket is under way") {
   passes(R"(
     {"about": "x", "seed": 3, "network": {"delay": 200, "split_percent": 0, "join_percent": 0,
