@@ -6,8 +6,8 @@ namespace quorate::sim::program::tests_together_test {
 
 using Names = std::set<std::string>;
 
-const Framework& framework_with(const std::string& marks) {
-  return *framework_of({"./t", {"./t"}}, "\177ELF" + marks);
+const Framework& framework_with(std::string_view marks) {
+  return *framework_of({"./t", {"./t"}}, "\177ELF" + std::string(marks));
 }
 
 // Each ^ in `progress` is a mark.

@@ -18,9 +18,6 @@ flags = ['-fno-semantic-interposition']
 if get_option('warning_level') == '3'
   flags += ['-Wconversion', '-Wshadow', '-Wundef']
 endif
-if cpp.get_id() == 'gcc' and cpp.version().startswith('12.')
-  flags += '-Wno-restrict'  # wrong about std::string: https://gcc.gnu.org/PR105329
-endif
 # A profile from the target `learn` gives 10 % more seeds per second. Code with no profile, or an
 # old one, needs none. Partial training keeps a template that one library has never run from being
 # compiled for size there, since the linker may take that library's copy for all.
@@ -28,7 +25,7 @@ if get_option('b_pgo') == 'use'
   flags += ['-fprofile-correction', '-fprofile-partial-training', '-Wno-missing-profile',
             '-Wno-coverage-mismatch']
 endif
-add_project_arguments(cpp.get_supported_arguments(flags), language: 'cpp')
+add_project_arguments('-std=c++23', cpp.get_supported_arguments(flags), language: 'cpp')
 
 # __FILE__ names a file from the root of the tree, so that the binary does not depend on where the
 # tree is. Meson names files from the build folder, and in a unit puts that folder before them.

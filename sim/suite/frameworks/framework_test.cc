@@ -7,8 +7,8 @@
 
 namespace quorate::sim::program::framework_test {
 
-const Framework& framework_with(const std::string& marks) {
-  const Framework* const framework = framework_of({"./t", {"./t"}}, "\177ELF" + marks);
+const Framework& framework_with(std::string_view marks) {
+  const Framework* const framework = framework_of({"./t", {"./t"}}, "\177ELF" + std::string(marks));
   REQUIRE(framework != nullptr);
   return *framework;
 }
