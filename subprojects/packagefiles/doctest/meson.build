@@ -1,4 +1,4 @@
-project('doctest', 'cpp', version: '2.4.9', license: 'MIT')
+project('doctest', 'cpp', version: '2.5.3', license: 'MIT')
 
 doctest_dep = declare_dependency(include_directories: include_directories('.'),
   version: meson.project_version())

@@ -1,5 +1,5 @@
-project('libdeflate', 'c', version: '1.14', license: 'MIT',
-  default_options: ['c_std=gnu99', 'optimization=2'])
+project('libdeflate', 'c', version: '1.27', license: 'MIT',
+  default_options: 'optimization=2')
 
 # Which instructions there are is asked at run time, so no machine option is needed here. The files
 # use the same names each for itself, so they can't be compiled as one.
