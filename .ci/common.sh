@@ -19,14 +19,17 @@ large_pages='glibc.malloc.hugetlb=1:glibc.malloc.top_pad=64000000'
 # One test more than there are cores may run at once, where some tests mostly wait.
 slots=$(($(nproc) + 1))
 
-# What both need: for the build, the sanitizers (llvm has their symbolizer), the linters, and
-# the tests, each of which is skipped without its program.
+# clang must use the standard library of the default GCC, which need not be Debian's.
+clang="clang++-22 --gcc-install-dir=$(dirname "$(g++ -print-libgcc-file-name)")"
+
+# What both need, besides the tools of .ci/toolchain: for the build, the sanitizers (llvm has
+# their symbolizer), the linters, and the tests, each of which is skipped without its program.
 packages=(g++ meson ninja-build pkgconf doctest-dev nlohmann-json3-dev libcli11-dev libdeflate-dev
-  libpcre2-dev clang llvm libclang-rt-14-dev
-  git clang-format clang-tidy flake8 mypy eslint node-typescript shellcheck golang-go
-  default-jdk-headless python3 nodejs etcd-server redis-server redis-tools libraft-dev libuv1-dev gdb
+  libpcre2-dev clang-22 llvm-22 libclang-rt-22-dev
+  git clang-format clang-tidy-22 flake8 mypy shellcheck golang-go
+  default-jdk-headless python3 etcd-server redis-server redis-tools libraft-dev libuv1-dev gdb
   libpq-dev libmariadb-dev golang-etcd-server-dev dpkg-dev postgresql-15 e2fsprogs
-  cmake libgtest-dev chromium groff-base iproute2 procps python3-venv python3-pytest rustc cargo
+  libgtest-dev chromium groff-base iproute2 procps python3-venv python3-pytest rustc cargo
   catch2 junit5 python3-pytest-cov python3-pytest-xdist libarchive-dev nettle-dev busybox-static
   zstd strace curl nginx haproxy tini make libdw-dev)
 
@@ -147,7 +150,7 @@ forbid_skips() {
 
 # sanitized_build [TARGET...]: of the debug information, what a sanitizer's report needs.
 sanitized_build() {
-  build sanitize clang++ --buildtype=debug -Doptimization=1 \
+  build sanitize "$clang" --buildtype=debug -Doptimization=1 \
     -Dcpp_args="['-gline-tables-only', '-fno-sanitize-recover=all', '-D_GLIBCXX_ASSERTIONS']" \
     -Ddebug=false -Db_sanitize=address,undefined -Db_lundef=false -- "$@"
 }
@@ -156,6 +159,6 @@ sanitized_build() {
 # For each stack in this build, GNU's addr2line takes about 17 s, and LLVM's a third of a second.
 sanitized_tests() {
   mkdir -p "$out/llvm"
-  ln -sf "$(command -v llvm-addr2line)" "$out/llvm/addr2line"
+  ln -sf "$(command -v llvm-addr2line-22)" "$out/llvm/addr2line"
   PATH=$PWD/$out/llvm:$PATH tests sanitize --timeout-multiplier 2 --num-processes "$slots" "$@"
 }

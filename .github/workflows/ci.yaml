@@ -19,6 +19,9 @@ jobs:
         run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git
       - uses: actions/checkout@v6
         with: {fetch-depth: 0, persist-credentials: false}  # .ci/lint needs the history
+      - uses: mamba-org/setup-micromamba@v2
+        with: {init-shell: none}
+      - run: .ci/toolchain
       - name: Build, test and lint
         run: |
           git config --system --add safe.directory "$PWD"
@@ -41,6 +44,7 @@ jobs:
         with: {fetch-depth: 0, persist-credentials: false}
       - uses: mamba-org/setup-micromamba@v2
         with: {init-shell: none}
+      - run: .ci/toolchain
       - name: Fetch the list of what has passed
         uses: actions/cache/restore@v5
         id: ledger
@@ -74,6 +78,9 @@ jobs:
             libpcre2-dev libarchive-dev nettle-dev libdw-dev
       - uses: actions/checkout@v6
         with: {persist-credentials: false}
+      - uses: mamba-org/setup-micromamba@v2
+        with: {init-shell: none}
+      - run: .ci/toolchain
       - name: Build the Debian package
         run: |
           git config --system --add safe.directory "$PWD"
