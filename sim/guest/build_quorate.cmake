@@ -3,6 +3,7 @@
 #
 # Meson does the work while CMake configures, with the project's compiler and CMAKE_CXX_FLAGS, less
 # its warnings. The result is installed into the build folder, and used like any installed package.
+cmake_minimum_required(VERSION 4.4)
 set(QUORATE_MESON_OPTIONS "" CACHE STRING "More options for quorate's meson setup, as a list")
 find_program(QUORATE_MESON meson)
 if(NOT QUORATE_MESON)

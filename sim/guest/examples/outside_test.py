@@ -288,11 +288,11 @@ class Linking(Outside):
         super().setUp()
         self.with_main("first.cc", CHANCY)
 
-    def compile(self, flags: str = "", source: str = "mine.cc", compiler: str = "g++") -> str:
+    def compile(self, flags: str = "", source: str = "mine.cc") -> str:
         """The path of the object file. Tests share it, unless their flags differ."""
-        target = self.root / (re.sub(r"\W", "_", compiler + flags + source) + ".o")
+        target = self.root / (re.sub(r"\W", "_", flags + source) + ".o")
         if not target.exists():
-            self.shell(f"{compiler} -c -fPIC {flags} {source} -o {target} "
+            self.shell(f"g++ -c -fPIC {flags} {source} -o {target} "
                        "$(pkg-config --cflags quorate)")
         return str(target)
 
@@ -347,8 +347,7 @@ class Linking(Outside):
 
     def test_thread_sanitizer_works(self) -> None:
         flags = "-fsanitize=thread"
-        compiler = "clang++" if shutil.which("clang++") else "g++"
-        self.assert_works(f"{compiler} {flags} {self.compile(flags, compiler=compiler)} {LIBS}")
+        self.assert_works(f"g++ {flags} {self.compile(flags)} {LIBS}")
 
     def test_a_static_cxx_library_works(self) -> None:
         self.assert_works(f"g++ -static-libstdc++ -static-libgcc {self.compile()} {LIBS}")
@@ -384,7 +383,7 @@ class Linking(Outside):
             ours = "$(pkg-config --cflags quorate)"
             return self.shell(flags.format(ours) + " -Werror -E std.cc").split()[-1]
 
-        for compiler in filter(shutil.which, ["g++", "clang++"]):
+        for compiler in filter(shutil.which, ["g++", "clang++-22"]):
             for flags in " {}", " -std=c++17 {}", " -std=gnu++14 {}":
                 self.assertEqual(standard(compiler + flags), "202002L")
             self.assertGreater(standard(compiler + " {} -std=c++2b"), "202002L")

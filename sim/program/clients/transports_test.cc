@@ -111,12 +111,11 @@ TEST_CASE("http: an error with the status 200 is an unknown outcome, also for sc
                                       {"[ ]", false},
                                       {"{}", false}}) {
     const std::string body = std::string(R"({"value": "", "errors": )") + error + '}';
-    const bool is_error = counts;  // clang 14 lets no lambda capture a binding
     CAPTURE(body);
     for (const std::string& client : {http(), http(R"("value": "/value")")})
       for (const auto request : {kWrite, kRead})
-        CHECK((Dialogue(client, request).after(response(200, body)) == "unknown") == is_error);
-    CHECK(LinePattern(kErrorInJson).is_in(body) == is_error);
+        CHECK((Dialogue(client, request).after(response(200, body)) == "unknown") == counts);
+    CHECK(LinePattern(kErrorInJson).is_in(body) == counts);
     CHECK(Dialogue(http(R"("confirmed_body": "value")"), kWrite).after(response(200, body)) ==
           "ok");
   }

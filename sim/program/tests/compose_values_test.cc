@@ -83,9 +83,8 @@ TEST_CASE_FIXTURE(ComposeValues, "compose values: a node gets what Compose makes
   CHECK_FALSE(std::filesystem::exists(path() / ".quorate-secrets"));
   const std::string all = shown();
   for (int nth = 0; const auto& [form, value] : kComposeForms) {
-    const std::string expression(form);  // clang 14 lets no lambda capture a binding
     CHECK_MESSAGE(all.find("\nV" + std::to_string(nth++) + '=' + value + '\n') != all.npos,
-                  expression, all);
+                  std::string(form), all);
   }
 
   for (const std::string line : kRefusedLines) {

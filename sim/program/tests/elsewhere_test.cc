@@ -23,7 +23,7 @@ TEST_CASE_FIXTURE(KeptRace, "elsewhere: a kept race has its digest, and the func
   CHECK(replay() == 1);
   CHECK(err.empty());
   const std::string digest = out.substr(out.find("digest"), 40);
-  run("grep digest kept/* | grep -oE '[0-9a-f]{16}' | tr -d '\\n'");
+  run(R"(grep '"digest"' kept/* | grep -oE '[0-9a-f]{16}' | tr -d '\n')");
   CHECK((out.size() == 16 && digest.find(out) != std::string::npos));
   CHECK(run(R"sh(grep -E '"function": "(add|book|confirm)"' kept/*)sh") == 0);
 }

@@ -146,8 +146,7 @@ TEST_CASE_FIXTURE(Packs, "packs: an interrupt leaves no part of the pack, here o
   for (const auto& [command, file] : {std::pair{"$Q run --test t", "../cache/scratch/*/layer*"},
                                       {"$Q run --test t", "p.*"},
                                       {"$Q test --seeds 1 --jobs 1", "p.*"}}) {
-    const std::string pattern = file;  // clang 14 lets no lambda capture a binding
-    CAPTURE(pattern);
+    INFO(std::string(file));
     const int code = in_project(interrupted_at(file, command + std::string(" --pack p -- ./t")));
     CHECK_MESSAGE((code == 1 || code == 128 + SIGTERM), err);
     in_project("rm -f p; find . ../cache/scratch -mindepth 1 | sort");

@@ -59,9 +59,8 @@ class Programs : public Shell {
     const bool is_ours = source.find('/') != std::string::npos;
     const std::string file =
         is_ours ? "'" QUORATE_SOURCE_ROOT "/sim/program/" + source + "'" : source;
-    // Since gcc 14 these are errors despite -w, and the tests' snippets leave out headers.
-    const std::string lenient = "-w -Wno-implicit-function-declaration -Wno-int-conversion";
-    const int code = run("cc " + lenient + " -pthread -o " + name + ' ' + file + ' ' + flags);
+    // The tests' snippets leave out headers and casts.
+    const int code = run("cc -w -fpermissive -pthread -o " + name + ' ' + file + ' ' + flags);
     REQUIRE_MESSAGE(code == 0, err);
   }
   void compile_main(const std::string& body) {

@@ -58,8 +58,7 @@ TEST_CASE("starts: Python's imports stay in the image until something depends on
         {"os.urandom(8).hex()", "x", false},
         {"int(time.time() * 1e6)", "x", false},
         {"time.monotonic_ns()", "x", false}}) {
-    const std::string row = early;  // clang 14 lets no lambda capture a binding
-    INFO(row);
+    INFO(std::string(early));
     programs.write("a.py", "import logging, os, random, time\nx = " + early +
                                "\nimport colorsys\ninput()\nos.write(2, f'id {" + late +
                                "}\\n'.encode())\nos._exit(0)\n");

@@ -6,7 +6,7 @@ namespace declared_tests_test {
 struct Declared : Suites {
   void configure_cmake(const std::string& tests) {
     write("CMakeLists.txt",
-          "cmake_minimum_required(VERSION 3.20)\nproject(p NONE)\nenable_testing()\n" + tests);
+          "cmake_minimum_required(VERSION 4.4)\nproject(p NONE)\nenable_testing()\n" + tests);
     REQUIRE_MESSAGE(run("cmake -G Ninja -B build") == 0, err);
   }
 };
