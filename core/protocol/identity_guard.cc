@@ -34,7 +34,7 @@ void IdentityGuard::start(NodeState& node, Time now, Effects& out) {
 void IdentityGuard::try_to_settle(NodeState& node, Time now, Effects& out) {
   const Founding own = find_founding(node.log);
   if (own.identity.is_none()) return;
-  const bool is_announced = std::ranges::count(announced_, own.identity) > 0;
+  const bool is_announced = std::ranges::contains(announced_, own.identity);
   if (!own.is_committed && own.lsn > node.high_water_mark && !is_announced) return;
   is_open_ = false;
   settled_ = own.identity;

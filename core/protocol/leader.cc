@@ -46,7 +46,8 @@ void Leader::begin_generation(NodeState& node, Time now, Effects& out) {
       restore_ ? restore_->unused_generation(node) : node.log.generation().next();
   needs_acceptance_ = restore_ || !node.log.generation().is_none();
   needs_entry_ = node.doubt.lasts() && node.log.last() > node.log.wal().base() &&
-                 node.log.wal().last_generation().next() < next && !node.planted(Bug::serves_without_noop);
+                 node.log.wal().last_generation().next() < next &&
+                 !node.planted(Bug::serves_without_noop);
   restore_.reset();
   node.origin_search.close();
   if (!node.planted(Bug::keeps_generation) || node.log.generation().is_none()) {

@@ -26,7 +26,7 @@ std::string uri_of(const std::string& path) {
   std::string uri = path.starts_with('/') ? "file://" : "";
   for (const char c : path) {
     const auto byte = static_cast<unsigned char>(c);
-    if (std::isalnum(byte) != 0 || std::string_view("/-._~").find(c) != std::string_view::npos)
+    if (std::isalnum(byte) != 0 || std::string_view("/-._~").contains(c))
       uri += c;
     else
       uri += {'%', kDigits[byte >> 4], kDigits[byte & 15]};

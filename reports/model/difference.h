@@ -42,7 +42,7 @@ using Differences = std::vector<Difference>;
 
 // Unlike most refused calls, multicast and broadcast have no substitute that a runtime could use.
 inline bool lacks_group_traffic(const Differences& all) {
-  return std::ranges::count(all, Difference::Kind::group_traffic, &Difference::kind) > 0;
+  return std::ranges::contains(all, Difference::Kind::group_traffic, &Difference::kind);
 }
 
 }  // namespace quorate::reports

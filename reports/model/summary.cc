@@ -16,8 +16,7 @@ namespace {
 // A group such as "a stale read" says best what has failed. A pattern or a line of code does not.
 template <class Named>
 bool has_telling_name(const Named& failure, const Violation& first) {
-  if (!failure.signature)
-    return failure.place.find('*') == failure.place.npos && !first.finding.source;
+  if (!failure.signature) return !failure.place.contains('*') && !first.finding.source;
   return failure.signature->is_named() && failure.signature->message.empty() &&
          failure.signature->line == 0;
 }

@@ -209,9 +209,9 @@ bool explains_verdict(const SweepResult& sweep, const Warning& warning) {
 // A name takes precedence over "all", and then --deny over --allow.
 void apply_policy(const SweepResult& sweep, Warning& warning) {
   for (const std::string_view word : {to_text(warning.name), std::string_view(kAllWarnings)}) {
-    warning.is_denied = std::ranges::count(sweep.denied_warnings, word) > 0;
+    warning.is_denied = std::ranges::contains(sweep.denied_warnings, word);
     if (warning.is_denied) return;
-    if (std::ranges::count(sweep.allowed_warnings, word) == 0) continue;
+    if (!std::ranges::contains(sweep.allowed_warnings, word)) continue;
     warning.is_allowed = !explains_verdict(sweep, warning);
     return;
   }
@@ -232,7 +232,7 @@ std::vector<Warning> warnings_of(const SweepResult& sweep) {
   for (const Failure& failure : sweep.failures) {
     if (!is_tolerated(failure)) continue;
     std::string text = test_of(failure, sweep) + " fails after a long delay or at an extreme speed";
-    if (std::ranges::count(all, text, &Warning::text) == 0)
+    if (!std::ranges::contains(all, text, &Warning::text))
       all.push_back({WarningName::depends_on_speed, std::move(text)});
   }
   const Shards& shards = sweep.shards;

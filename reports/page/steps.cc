@@ -118,7 +118,7 @@ void RunSteps::link_requests() {
       if (client.replies.empty()) continue;
       entry(n).link = step_of(client.open.empty() ? client.replies.back() : client.replies.front());
       client.replies.pop_front();
-      const bool repeats_reply = one.label.find(event(link_of(n)).label) != std::string::npos;
+      const bool repeats_reply = one.label.contains(event(link_of(n)).label);
       if (repeats_reply && one.outcome == "ok") entry(n).is_notable = false;
     }
   }

@@ -126,7 +126,7 @@ std::string steps_section(const BugReport& report) {
           ? "Each node has a machine of its own"
           : "Each machine starts with an empty `/data` as its working and home folder";
   for (const auto& [word, hint] : kHints)
-    if (steps.find(word) != steps.npos) (introduction += ". ") += hint;
+    if (steps.contains(word)) (introduction += ". ") += hint;
   return "\n## Steps\n" + exhibit(introduction, steps);
 }
 
@@ -134,7 +134,7 @@ std::string steps_section(const BugReport& report) {
 Texts around_last_fault(const Texts& trace) {
   constexpr std::ptrdiff_t kEachSide = 12;
   const auto last = std::find_if(trace.rbegin(), trace.rend(), [](const std::string& line) {
-    return line.find(" ms  FAULT: ") != line.npos;
+    return line.contains(" ms  FAULT: ");
   });
   const auto middle = last == trace.rend() ? trace.end() : last.base();
   return {middle - std::min(kEachSide, middle - trace.begin()),

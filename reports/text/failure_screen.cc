@@ -54,7 +54,7 @@ std::string chain_of(const std::vector<std::string>& stack) {
     if (frame.starts_with("(compile ")) return sim::join(names, " < ") + ' ' + frame;
     const std::size_t end = std::min(frame.rfind(" at "), frame.size());
     std::string name = frame.substr(0, end);
-    if ((name.ends_with(')') || name.ends_with(") const")) && name.find(" (") == name.npos)
+    if ((name.ends_with(')') || name.ends_with(") const")) && !name.contains(" ("))
       name = sim::endings::bare_function(name);
     names.push_back(name + (names.size() < kFramesWithLines ? frame.substr(end) : ""));
   }

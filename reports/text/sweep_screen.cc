@@ -149,7 +149,7 @@ class SweepScreen {
         rows.verbatim("saved", kept.file + " (its run now fails in another way, as above)");
     for (const Objection& objection : summary_.objections) rows.wrap("besides", objection.text);
     for (const Warning& warning : summary_.warnings)
-      if (std::ranges::count(warnings, to_text(warning.name)) == 0)
+      if (!std::ranges::contains(warnings, to_text(warning.name)))
         warnings.emplace_back(to_text(warning.name));
     if (summary_.warnings.size() == 1)
       rows.wrap("warning", warnings.front() + ": " + summary_.warnings.front().text);
@@ -197,7 +197,7 @@ class SweepScreen {
     std::size_t notes = 0;
     for (const auto& [one, runs] : sweep_.observations)
       if (one.kind == Observation::Kind::remark && !one.is_minor &&
-          std::ranges::count(summary_.warnings, one.text, &Warning::text) == 0 &&
+          !std::ranges::contains(summary_.warnings, one.text, &Warning::text) &&
           ++notes <= kMostNotes)
         rows.row("note", "in " + counted(runs, "run") + ": " + one.text, 3);
     if (notes > kMostNotes) rows.row("", "and " + counted(notes - kMostNotes, "more note"));

@@ -331,8 +331,7 @@ class SweepText {
     }
     if (still_mended > 0)
       table.row({{"still fixed", Paint::good}, {counted(still_mended, "file")}});
-    const bool has_new =
-        std::ranges::count(sweep_.kept, KeptState::is_new, &KeptFailure::state) > 0;
+    const bool has_new = std::ranges::contains(sweep_.kept, KeptState::is_new, &KeptFailure::state);
     return "\nSaved failures:\n" + table.text(2) +
            (has_new ? "  To let sweeps pass in spite of one, set \"known\": true in its file.\n"
                     : "") +

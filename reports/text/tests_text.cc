@@ -174,7 +174,7 @@ std::vector<SameFailures> entries_of_tests(const Summary& summary, bool names_al
     const std::string message = names_all ? "" : shared_message(failure);
     const auto [found, is_new] = by_message.try_emplace(message, entries.size());
     if (is_new || message.empty() ||
-        std::ranges::count(entries[found->second], failure.test, &Failure::test) > 0) {
+        std::ranges::contains(entries[found->second], failure.test, &Failure::test)) {
       entries.push_back({&failure});
       continue;
     }

@@ -36,11 +36,11 @@ Values values_of(const Option& option) {
     return {Completes::words, spaced(mistakes)};
   }
   if (!option.choices.empty()) return {Completes::words, spaced(option.choices)};
-  const bool is_scenario = option.help.find("scenario") != std::string::npos;
+  const bool is_scenario = option.help.contains("scenario");
   if (name == "--scenario" || (name == "FILE" && is_scenario)) return {Completes::scenarios, {}};
   const std::string& value = option.is_positional() ? name : option.value_name;
   constexpr std::string_view kPaths[] = {"FILE", "FOLDER", "RESULTS", "COMMAND", "CLIENT", "TEST"};
-  return {std::ranges::count(kPaths, value) > 0 ? Completes::files : Completes::nothing, {}};
+  return {std::ranges::contains(kPaths, value) ? Completes::files : Completes::nothing, {}};
 }
 
 // ---- bash

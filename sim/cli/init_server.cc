@@ -197,9 +197,9 @@ int init_from_nodes(GivenNodes nodes, const std::string& file,
   for (const std::string& name : not_secret)
     if (nodes.variables.contains(name))
       object_for(common, "env").push_back({name, nodes.variables.extract(name).mapped()});
-    else if (std::ranges::count(
+    else if (!std::ranges::contains(
                  sim::program::values_around(fs::weakly_canonical(fs::absolute(nodes.folder))),
-                 name, &sim::program::FoundValue::name) == 0)
+                 name, &sim::program::FoundValue::name))
       complain("warning: --not-secret: no value of .env has the name " +
                reports::printable(sim::reading::in_quotes(name)));
   // A Procfile has its own reference for such a value, and is committed.

@@ -74,7 +74,7 @@ void hide_home_and_take_notes(const PackArguments& given, const std::string& fol
 std::string what_is_left_out(bool with_search_path) {
   std::string text;
   for (const std::string& path : host::missed_files())
-    if (with_search_path || host::search_path().find(path + '/') == std::string::npos)
+    if (with_search_path || !host::search_path().contains(path + '/'))
       text += (text.empty() ? "omitted, as they are in your home folder: " : ", ") + path;
   return text.empty() ? "" : reports::printable(text) + "; --pack-also takes each";
 }

@@ -32,8 +32,7 @@ std::string contents_of_report(const reports::BugReport& report, const sim::Secr
   for (const auto& [title, text] : report.files) files.insert(title);
   for (const auto& [machine, all] : report.variables)
     for (const std::string& variable : all)
-      if (variable.find("={secret:") == variable.npos)
-        variables.insert(variable.substr(0, variable.find('=')));
+      if (!variable.contains("={secret:")) variables.insert(variable.substr(0, variable.find('=')));
   const auto sentence = [](const char* words, const std::set<std::string>& names) {
     return names.empty()
                ? ""

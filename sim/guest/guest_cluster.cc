@@ -77,7 +77,7 @@ Checker& GuestCluster::begin(const RunContext& run) {
   // Any error of a replica but a refusal violates AlwaysUnderstood, so not every key is read.
   checker().read_back(*run.scenario, {});
   if (testing_.workload_name != "registers" ||
-      std::ranges::count(testing_.promises, "keeps_writes") > 0)
+      std::ranges::contains(testing_.promises, "keeps_writes"))
     checker().read_finally({.are_wanted = true,
                             .must_be_answered = true,
                             .failover = milliseconds(run.scenario->cluster.write_timeout_ms)});

@@ -35,7 +35,7 @@ GuestKind::GuestKind(Testing testing, std::string program,
   if (testing_.workload && (!is_of_registers || !testing_.promises.empty()))
     throw BadInput("`workload` excludes `workload_name` and `promises`");
   checks_ = checks_with(entry);
-  if (is_of_registers && std::ranges::count(testing_.promises, "keeps_writes") == 0)
+  if (is_of_registers && !std::ranges::contains(testing_.promises, "keeps_writes"))
     checks_.assign(black_box_checks().begin(), black_box_checks().end());
   if (is_of_registers && !testing_.workload) checks_.push_back(FinalReads::kInTime);
 }

@@ -66,13 +66,13 @@ void ProgramKind::load(System system, ProgramOptions options) {
   std::erase_if(checks_, [](const About& check) {
     const reading::Words of_replicas{"always_one_leader", "always_applied_alike",
                                      "always_understood", "always_invariant", "eventually_agrees"};
-    return std::ranges::count(of_replicas, check.name) > 0;
+    return std::ranges::contains(of_replicas, check.name);
   });
   checks_.insert(checks_.end(),
                  {kAnswersInTime, FinalReads::kEveryNode, FinalReads::kAgree, FinalReads::kInTime});
   if (!system_.has_client())
     std::erase_if(checks_, [](const About& check) {
-      return std::ranges::count(reading::Words{"always_alive", "always_repeats"}, check.name) == 0;
+      return !std::ranges::contains(reading::Words{"always_alive", "always_repeats"}, check.name);
     });
   if (system_.has_test()) checks_.insert(checks_.end(), {kTestPasses, EventuallyServes::kAbout});
   if (system_.finally) checks_.push_back(kFinallyPasses);
@@ -154,7 +154,7 @@ Prepared ProgramKind::prepare(const std::vector<Scenario>& scenarios) const {
       prepared.warnings.merge(warnings_if_unobserved(role));
   if (std::ranges::none_of(scenarios, aims_at_sites) &&
       std::ranges::none_of(scenarios, draws_large_values) &&
-      std::ranges::count(scenarios, without_faults.file, &Scenario::file) == 0)
+      !std::ranges::contains(scenarios, without_faults.file, &Scenario::file))
     return prepared;
   const std::optional<ValueSizes::Failure>& failure = find_value_sizes().failure;
   prepared.tours = plan_tours();

@@ -43,7 +43,7 @@ bool is_detail(const Fact& fact) {
       vote_counted,  vote_given, adopted,     serving,     reads_confirmed,  generation_entered,
       peer_silent,   peer_gone,  doubt_begun, doubt_ended, identity_settled, crc_failure_heard,
       mismatch_heard};
-  return std::ranges::count(kDetails, fact.kind) > 0 || (fact.kind == stood && fact.b == 0);
+  return std::ranges::contains(kDetails, fact.kind) || (fact.kind == stood && fact.b == 0);
 }
 
 // What the picture shows by itself, or with another fact of the same turn.

@@ -95,7 +95,7 @@ StoreKind StoreKind::edited(const Rules& rules) {
 std::string StoreKind::subject(std::span<const Scenario> scenarios) const {
   std::vector<std::string> profiles;
   for (const Profile profile : {Profile::ack_quorum, Profile::replicated_log})
-    if (std::ranges::count(scenarios, profile, profile_of) > 0)
+    if (std::ranges::contains(scenarios, profile, profile_of))
       profiles.emplace_back(to_text(profile));
   return "the built-in store (" + join(profiles, " and ") + ')';
 }

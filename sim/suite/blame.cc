@@ -26,8 +26,7 @@ bool is_short_for(const std::string& printed, std::string name) {
     if (name.substr(0, name.find('(', method)) == printed.substr(0, printed.find_first_of("(/")))
       return true;
   if (const std::size_t file = name.find("::"); file != name.npos)
-    if (('/' + printed + '/').find('/' + name.substr(file + 2) + '/') != std::string::npos)
-      return true;
+    if (('/' + printed + '/').contains('/' + name.substr(file + 2) + '/')) return true;
   for (std::size_t at = 0; (at = name.find("::", at)) != name.npos;) name.replace(at, 2, ".");
   const std::size_t subtest = std::min(printed.find("/("), printed.find("/["));
   return name.ends_with('.' + printed.substr(0, subtest)) || printed.ends_with('/' + name) ||
@@ -58,7 +57,7 @@ std::vector<std::string> culprits_of(const TestProgram& program, const TestResul
     culprits.push_back(culprit);
   }
   // The end of the process is of the one test that has failed for no other reason, or still runs.
-  std::erase_if(failed, [&](auto& name) { return std::ranges::count(culprits, name) > 0; });
+  std::erase_if(failed, [&](auto& name) { return std::ranges::contains(culprits, name); });
   const std::vector<std::string>& suspects = failed.empty() ? running : failed;
   for (std::size_t nth = 0; nth < seen.size(); ++nth)
     if (!seen[nth].is_check && culprits[nth].empty() && suspects.size() == 1)
@@ -95,15 +94,14 @@ std::vector<FurtherFailure> blame(const Test& test, const TestResults& results,
     const std::string& culprit = culprits[nth];
     const std::string name =
         is_of_several && !culprit.empty() ? program.name_of(culprit) : test.name;
-    if (is_of_several && one.is_check && !failed.empty() && std::ranges::count(passed, culprit) > 0)
+    if (is_of_several && one.is_check && !failed.empty() && std::ranges::contains(passed, culprit))
       continue;  // its test is one that should fail
     // A subtest, or a test that has no scenario, is a part of the name.
     const bool names_part =
         one.is_check && !one.test.empty() &&
         (culprit.empty() ? !test.is_listed()
                          : one.test.starts_with(culprit + '/') && !name.ends_with(one.test));
-    const bool is_beside_test =
-        test.is_listed() && std::ranges::count(passed, test.listed.name) > 0;
+    const bool is_beside_test = test.is_listed() && std::ranges::contains(passed, test.listed.name);
     const std::string part = program.invocation().without_values(one.test);
     endings::Finding finding = one.finding;
     if (names_part) finding.signature.subtest = part;
@@ -111,9 +109,9 @@ std::vector<FurtherFailure> blame(const Test& test, const TestResults& results,
              (names_part ? " (in " + reading::shown(part, kLongestPartName) + ')' : ""),
          name, std::move(finding)});
   }
-  if (is_of_several && std::ranges::count(culprits, "") == 0)
+  if (is_of_several && !std::ranges::contains(culprits, ""))
     for (const std::string& name : failed)
-      if (std::ranges::count(culprits, name) == 0)
+      if (!std::ranges::contains(culprits, name))
         add({"it fails without a message",
              program.name_of(name),
              {.signature = {.kind = "no message"}}});

@@ -41,7 +41,7 @@ struct ToolWords {
 ToolWords tool_words(const Arguments& words) {
   ToolWords found;
   while (found.program + 1 < words.size() &&
-         (words[found.program] == "env" || words[found.program].find('=') != std::string::npos))
+         (words[found.program] == "env" || words[found.program].contains('=')))
     ++found.program;
   const std::string name = fs::path(words[found.program]).filename();
   found.is_go = name == "go";

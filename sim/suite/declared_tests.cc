@@ -109,7 +109,7 @@ constexpr std::string_view kKnownProperties[] = {
 bool needs_ctest(const CtestEntry& entry, Arguments words) {
   if (!take_option(words, "-preset").empty()) return true;  // the list lacks what a preset adds
   for (const auto& [name, value] : members_of(&entry.properties))
-    if (std::ranges::count(kKnownProperties, name) == 0) return true;
+    if (!std::ranges::contains(kKnownProperties, name)) return true;
   if (string_of(entry["SKIP_RETURN_CODE"]) == "0") return true;
   return std::ranges::any_of(
       texts_in(entry["SKIP_REGULAR_EXPRESSION"]), [](const std::string& pattern) {
@@ -129,7 +129,7 @@ void run_by_ctest(const std::string& name, const CtestEntries& entries, Invocati
     const bool cleans_up = entry["FIXTURES_CLEANUP"] != nullptr;  // it depends on all users
     for (const std::string& earlier : texts_in(entry["DEPENDS"]))
       if (const auto found = entries.find(earlier);
-          found != entries.end() && std::ranges::count(names, earlier) == 0 &&
+          found != entries.end() && !std::ranges::contains(names, earlier) &&
           (!cleans_up || found->second["FIXTURES_SETUP"] != nullptr))
         names.push_back(earlier);
   }
@@ -274,7 +274,7 @@ Built tests_of_meson(const Invocation& tool) {
   for (const fs::directory_entry& log : fs::directory_iterator(logs.path()))
     if (log.path().extension() == ".json") entries += contents_of(log);
   if (entries.empty() && !result.has_succeeded) refuse_listing(result);
-  const bool has_benchmarks = std::ranges::count(words, "--benchmark") > 0;
+  const bool has_benchmarks = std::ranges::contains(words, "--benchmark");
   const JsonValue declarations =
       meson_info(words, has_benchmarks ? "intro-benchmarks.json" : "intro-tests.json");
   Built built;

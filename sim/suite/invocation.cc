@@ -54,7 +54,7 @@ std::vector<FoundValue> values_in_files_of(const Invocation& test) {
 }  // namespace
 
 bool is_unsteady_variable(std::string_view name) {
-  return std::ranges::count(kUnsteadyVariables, name) > 0;
+  return std::ranges::contains(kUnsteadyVariables, name);
 }
 
 std::string contents_of(const fs::path& file) {

@@ -54,7 +54,7 @@ RunOutcome outcome_of_failure(const Test& test, const Outputs& outputs,
   if (is_selected && traits.selects_by_pattern && results.tests.size() > 1)
     return {skipped, "its name selects other tests, too, so it runs only together with the others"};
   if ((is_selected || test.scope == Test::Scope::whole) && results.tests.empty() &&
-      std::ranges::count(traits.usage_exit_codes, exit_code_in(outputs)) > 0)
+      std::ranges::contains(traits.usage_exit_codes, exit_code_in(outputs)))
     return {undecided, "its framework refuses the arguments (--whole adds none to yours)" +
                            last_line_of(outputs)};
   return {failed};

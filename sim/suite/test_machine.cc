@@ -40,7 +40,7 @@ void add_goroutines(const endings::Lines& lines, FailureDetails& to) {
   std::map<Key, std::pair<ThreadWait, std::uint64_t>> groups;
   for (endings::Cause& one : endings::goroutines_in(endings::Output(lines))) {
     const bool runs_test =
-        std::ranges::count(one.frames, "testing.tRunner", &CodeAddress::function) > 0;
+        std::ranges::contains(one.frames, "testing.tRunner", &CodeAddress::function);
     const bool is_waiting = !starts_with_any(one.headline, {"running", "runnable", "sleep"});
     const endings::WaitKind kind = is_waiting ? wait_kind_of(one) : endings::WaitKind::remark;
     std::erase_if(one.frames, [](const CodeAddress& code) {
@@ -109,8 +109,8 @@ SeenFailure failure_of_test(endings::LastWords said, const Exit& exit,
 
 // Go's monitor wakes up once a minute, even in a deadlock.
 bool is_go_monitor(const Process& process, const Thread& thread) {
-  return std::ranges::count(stack_of(process, thread).frames, "runtime.sysmon",
-                            &CodeAddress::function) > 0;
+  return std::ranges::contains(stack_of(process, thread).frames, "runtime.sysmon",
+                               &CodeAddress::function);
 }
 
 bool has_address_sanitizer(const std::string& path) {
@@ -143,7 +143,7 @@ std::vector<SeenFailure> seen_in(const endings::Causes& checks, const Invocation
 bool shows_concurrency(const Call& call, long number) {
   constexpr long kCalls[] = {SYS_clone, SYS_fork, SYS_vfork, SYS_socket, SYS_socketpair};
   const Wait& wait = call.thread.wait;
-  return std::ranges::count(kCalls, number) > 0 ||
+  return std::ranges::contains(kCalls, number) ||
          (wait.has_begun && FinishedCall{.waited = call.now() - wait.began_at,
                                          .has_timed_out = call.now() >= wait.deadline}
                                 .ends_sleep());
@@ -166,7 +166,7 @@ void add_python_stacks(const RuntimeDump& dump, std::vector<SeenWait>& seen, Fai
        endings::python_threads_in(endings::Output(dump.lines)))
     for (SeenWait& one : seen) {
       if (one.pid != dump.pid || one.pthread != thread.id ||
-          std::ranges::count(one.wait.stack, endings::Origin::user, endings::origin_of_frame) > 0)
+          std::ranges::contains(one.wait.stack, endings::Origin::user, endings::origin_of_frame))
         continue;
       to.all_stacks.push_back(std::exchange(one.wait.stack, users_python_frames(thread.frames)));
       one.kind = endings::WaitKind::remark;
@@ -282,7 +282,7 @@ std::set<std::string> TestMachine::concurrent_tests_in(const Outputs& outputs) c
 }
 
 std::string TestMachine::without_hidden_bytes(std::string text) const {
-  std::erase_if(text, [this](char c) { return hidden_bytes.find(c) != hidden_bytes.npos; });
+  std::erase_if(text, [this](char c) { return hidden_bytes.contains(c); });
   return text;
 }
 

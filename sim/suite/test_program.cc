@@ -63,7 +63,7 @@ TestProgram::TestProgram(Invocation invocation, std::string prefix, const TestOp
   // A test may look at its own name.
   if (const std::string& typed =
           invocation_.words[invocation_.words.size() - command_.words.size()];
-      typed.find('/') != typed.npos)
+      typed.contains('/'))
     launch_.words.front() = typed;
   for (const std::string& both : command_.environment)
     launch_.variables[both.substr(0, both.find('='))] = both.substr(both.find('=') + 1);

@@ -206,7 +206,7 @@ class Trimmer {
 
   bool has(std::string_view word) const {
     if (word == "candidacy" || word == "truncation" || word == "syncing")
-      return std::ranges::count(events_, word) > 0;
+      return std::ranges::contains(events_, word);
     if (word == "programs") return has_all(features_, kProcesses);
     if (word == "loose_messages") return has_all(features_, kLooseMessages);
     const std::optional<FaultKind> kind = from_text<FaultKind>(word);
@@ -238,7 +238,7 @@ class Trimmer {
       auto* const words = std::get_if<JsonList>(&member.value.held);
       if (words == nullptr || member.key == "sites" || member.key == "procedures") return false;
       std::erase_if(*words, [&](const JsonValue& word) {
-        return member.key == "after" ? std::ranges::count(events_, *word.text()) == 0
+        return member.key == "after" ? !std::ranges::contains(events_, *word.text())
                                      : uses_ && !uses_(*word.text());
       });
       is_left = is_left && (member.key == "after" || !words->empty());

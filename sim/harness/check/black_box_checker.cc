@@ -33,7 +33,7 @@ std::vector<About> checks_with(const workload::Entry& entry) {
   for (const auto& [name, sentence] : entry.checks) all.push_back({name, "", kAnyLeader, sentence});
   for (const About& check : black_box_checks())
     if (std::string_view(check.name) != AlwaysLinearizable::kAbout.name ||
-        std::ranges::count(entry.promises, "linearizable") > 0)
+        std::ranges::contains(entry.promises, "linearizable"))
       all.push_back(check);
   return all;
 }

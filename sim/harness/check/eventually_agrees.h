@@ -21,7 +21,7 @@ class EventuallyAgrees : public Check {
   void on(const event::TurnOver& turn) { forget(turn.node); }
   void on(const event::NodeDown& down) { forget(down.node); }
   void on(const event::CarriedOut& done) {
-    if (!contains(have_values_, done.node) && done.command.find("SET ") != std::string_view::npos)
+    if (!contains(have_values_, done.node) && done.command.contains("SET "))
       have_values_ |= bit(done.node);
   }
 

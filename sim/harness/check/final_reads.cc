@@ -87,7 +87,7 @@ bool FinalReads::is_removed(NodeId node) const {
 }
 
 bool FinalReads::is_outsider(NodeId node) const {
-  return node != last_writer_ && std::ranges::count(nodes_, node) == 0;
+  return node != last_writer_ && !std::ranges::contains(nodes_, node);
 }
 
 bool FinalReads::disregards(const Request& request, const Answer& answer) const {

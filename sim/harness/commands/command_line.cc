@@ -38,7 +38,7 @@ void hold_standard_descriptors() {
 void check_is_command(const Program& program, const std::string& word) {
   sim::reading::Words names;
   for (const Command& command : program.commands) names.push_back(command.name);
-  if (std::ranges::count(names, word) == 0)
+  if (!std::ranges::contains(names, word))
     throw BadInput("there is no command " + in_quotes(word) + did_you_mean(word, names) +
                    " (commands: " + sim::reading::joined(names) + ")");
 }

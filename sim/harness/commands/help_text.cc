@@ -158,7 +158,7 @@ std::string help_of(const Program& program, const Command& command) {
   std::vector<Option> options = shown_options(command);
   const std::size_t omitted = std::erase_if(options, [&](const Option& option) {
     return !everyday.empty() && !option.is_positional() &&
-           std::ranges::count(everyday, option.name) == 0;
+           !std::ranges::contains(everyday, option.name);
   });
   if (omitted > 0) {
     options.push_back({"--help-all", {}, "show " + reports::counted(omitted, "more option")});

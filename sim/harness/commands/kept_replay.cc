@@ -28,8 +28,8 @@ std::vector<std::string> other_builds(const std::vector<std::string>& kept,
   };
   std::vector<std::string> names;
   for (const std::string& entry : now)
-    if (std::ranges::count(kept, name_in(entry), name_in) > 0 &&
-        std::ranges::count(kept, id_in(entry), id_in) == 0)
+    if (std::ranges::contains(kept, name_in(entry), name_in) &&
+        !std::ranges::contains(kept, id_in(entry), id_in))
       names.push_back(name_in(entry));
   return names;
 }

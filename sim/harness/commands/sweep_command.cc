@@ -56,7 +56,7 @@ SeedRange seeds_of(const sim::NodeKind& kind, const SweepRequest& request,
                    " has no end; add the last seed, or a time with --for");
   if (is_timed && !is_open && !seeds.empty())
     throw BadInput("--for and --seeds both say when to stop; leave the range open, like 500..");
-  if (!request.first_seed.empty() && seeds.find("..") != std::string::npos)
+  if (!request.first_seed.empty() && seeds.contains(".."))
     throw BadInput("--first-seed and --seeds both say where to begin; leave one of them out");
 
   std::uint64_t offset = is_timed ? sim::first_seed_of(commit) : 0;

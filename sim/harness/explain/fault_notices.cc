@@ -123,7 +123,7 @@ class FaultAdvisor {
     return !scenario_.elects && id > kWithFixedLeader.leader && id < kWhoLeads;
   }
   bool joins_followers() const {
-    const auto has_leader = [](const auto& side) { return std::ranges::count(side, "leader") > 0; };
+    const auto has_leader = [](const auto& side) { return std::ranges::contains(side, "leader"); };
     if (!fault_.sides.empty())
       return !scenario_.elects && std::ranges::none_of(fault_.sides, has_leader);
     return needs_others(fault_.fault) && is_fixed_follower(fault_.node) &&

@@ -51,7 +51,7 @@ OwnFrames last_own_frames(const SeenThread& thread) {
     std::vector<std::uint64_t> addresses;
     for (const CodeAddress& code : *stack)
       if (!is_in_runtime(code)) addresses.push_back(code.address);
-    if (addresses.empty() || std::ranges::count(tried, addresses) > 0) continue;
+    if (addresses.empty() || std::ranges::contains(tried, addresses)) continue;
     tried.push_back(addresses);
     if (OwnFrames frames = users_frames_of(*stack); !frames.empty()) return frames;
   }
@@ -110,7 +110,7 @@ reports::NeededHold in_users_words(const HeldThread& held, const Hold& listed) {
   for (const SeenThread& other : others) {
     if (other.is_of_runtime || hold.meanwhile.size() == kMostOthers) continue;
     const std::string deeds = deeds_of(other);
-    if (!deeds.empty() && std::ranges::count(hold.meanwhile, deeds) == 0)
+    if (!deeds.empty() && !std::ranges::contains(hold.meanwhile, deeds))
       hold.meanwhile.push_back(deeds);
   }
   return hold;

@@ -29,7 +29,7 @@ std::optional<std::filesystem::path> repository_around(const std::filesystem::pa
 
 // Java and `go test` print a file without its folder.
 std::optional<std::string> only_tracked_file(const std::string& name) {
-  if (name.find('.') == name.npos || name.find_first_of("/*?[\\") != name.npos) return {};
+  if (!name.contains('.') || name.find_first_of("/*?[\\") != name.npos) return {};
   const std::string paths =
       run_tool({"git", "ls-files", "-z", "--full-name", ":(top)*/" + name}).output;
   if (paths.empty() || paths.find('\0') + 1 != paths.size()) return {};

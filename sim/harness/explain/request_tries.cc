@@ -55,7 +55,7 @@ void RequestTries::add(const RunEvent& event) {
 
 // The first such event is the beginning of a request, and each further one is a try.
 void RequestTries::add_request(const RunEvent& event) {
-  if (!listed_.empty() && std::ranges::count(listed_, event.request - 1) == 0) return;
+  if (!listed_.empty() && !std::ranges::contains(listed_, event.request - 1)) return;
   const auto [entry, is_new] = courses_.try_emplace(event.request, Course{event});
   if (is_new) return;
   Course& course = entry->second;

@@ -127,7 +127,7 @@ EventRows StoryFaults::rows(const Headline& headline) const {
   std::ranges::stable_sort(harms, {}, [&headline](const Harm* harm) {
     const RunEvent& event = harm->event;
     const bool is_of_value =
-        std::ranges::count(headline.trail, event.number, &reports::Clue::event) > 0;
+        std::ranges::contains(headline.trail, event.number, &reports::Clue::event);
     const bool is_named = headline.nodes == 0 || contains(headline.nodes, NodeId(event.party));
     return std::tuple(!is_of_value, harm->fault == 0 ? 1 : 2 * harm->nth, !is_named,
                       distance_us(event.at, headline));

@@ -113,10 +113,9 @@ void Storyteller::add_if_named(const RunEvent& event) {
     if (node.value() != event.party) continue;
     std::string part = line.substr(0, line.find_last_not_of('.') + 1);
     part.erase(0, part.find_first_not_of('.'));
-    if (line.empty()
-            ? event.type == RunEvent::Type::lead && event.term == term && term != 0
-            : event.type == RunEvent::Type::note &&
-                  (event.is_logged ? event.printed : event.words()).find(part) != part.npos)
+    if (line.empty() ? event.type == RunEvent::Type::lead && event.term == term && term != 0
+                     : event.type == RunEvent::Type::note &&
+                           (event.is_logged ? event.printed : event.words()).contains(part))
       named_[nth] = {event};
   }
 }
@@ -136,8 +135,7 @@ void Storyteller::add_of_node(const RunEvent& event) {
   // The message and the stack of the crash are above the story.
   const std::string& crash = violated_.finding.message;
   if (event.type == send || event.type == up) node.prints_crash = false;
-  if (event.is_logged && !crash.empty() && event.text.find(crash) != crash.npos)
-    node.prints_crash = true;
+  if (event.is_logged && !crash.empty() && event.text.contains(crash)) node.prints_crash = true;
   if (event.is_logged ? node.prints_crash : event.step == 0) return;
   if ((is_own_line(event) && !event.is_routine) ||
       (event.salience == Salience::outcome && event.at < violated_.at))
@@ -158,7 +156,7 @@ void Storyteller::add_of_client(RunEvent& event) {
   if (event.salience == Salience::outcome) refusals_[attempt.node] = {event};
   if (is_own_line(event) && !event.is_routine) lines_.add(event);
 
-  const bool is_listed = std::ranges::count(violated_.requests, event.request - 1) > 0;
+  const bool is_listed = std::ranges::contains(violated_.requests, event.request - 1);
   // A try may have no words of its own.
   if (event.type == request && is_listed &&
       (!event.text.empty() || unanswered_[event.request].text.empty()))

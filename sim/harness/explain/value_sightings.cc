@@ -37,8 +37,8 @@ std::optional<std::string> ValueSightings::add_send(const RunEvent& send) {
   tail = bytes.substr(bytes.size() - std::min(bytes.size(), sought_.text().size() - 1));
   const std::optional<std::size_t> at = sought_.find_in(bytes);
   if (send.is_of_node() && !is_client(send.peer) && !last_written_.empty())
-    peers_show_values_ = peers_show_values_ || bytes.find(last_written_) != bytes.npos;
-  if (at || bytes.find(sought_.text()) != bytes.npos) under_way_[send.number] = at.has_value();
+    peers_show_values_ = peers_show_values_ || bytes.contains(last_written_);
+  if (at || bytes.contains(sought_.text())) under_way_[send.number] = at.has_value();
   if (!at) return {};
   if (sought_.find_in(send.words().substr(0, kVisibleBytes))) return send.words();
   return "sends to " + name_of(send.peer, scenario_) + ": " + sought_.excerpt(bytes, *at);

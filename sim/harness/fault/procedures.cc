@@ -58,7 +58,7 @@ class ProcedureDrawer {
   }
 
  private:
-  bool has(std::string_view name) const { return std::ranges::count(names_, name) > 0; }
+  bool has(std::string_view name) const { return std::ranges::contains(names_, name); }
   bool has_followers() const { return count_of(peers_.founders) > 1; }
   static bool is_for_newcomer(std::string_view name) { return name == "add" || name == "promote"; }
 

@@ -38,7 +38,7 @@ void draw_action(PlannedFault action, const RandomFault& spec, const Offers& off
     action.node = any_node;
   if (action.action == "remove" && detail(2, 2) == 0) action.lasts = soon;
   to.push_back(action);
-  if (action.action != "add" || std::ranges::count(names, "promote") == 0) return;
+  if (action.action != "add" || !std::ranges::contains(names, "promote")) return;
   action.action = "promote";
   if (action.after)
     action.wait = action.wait + soon;

@@ -35,7 +35,7 @@ constexpr std::array kUsualSteps{Moment::append, Moment::syncing, Moment::sync, 
 // was drawn for may never write.
 bool suits_any_writer(const PlannedFault& fault) {
   constexpr std::array kOfDisks{Moment::append, Moment::syncing, Moment::sync, Moment::truncation};
-  return fault.after && std::ranges::count(kOfDisks, fault.after->did) > 0 &&
+  return fault.after && std::ranges::contains(kOfDisks, fault.after->did) &&
          (fault.restart_after || is_of_disk(fault.kind));
 }
 

@@ -220,7 +220,7 @@ class SiteFaults::Drawer {
 
   void aim_at_restart(PlannedFault& fault, const Site& site, const SiteVisit& visit, Time at) {
     draw_nth(fault, calls_in(visit));
-    const bool is_of_first_start = std::ranges::count(site.visits, 0U, &SiteVisit::restarts) > 0;
+    const bool is_of_first_start = std::ranges::contains(site.visits, 0U, &SiteVisit::restarts);
     if (!offers_->has_fault(FaultKind::crash) ||
         (is_of_first_start && below(kAimsAtFirstStartOneIn) == 0))
       return;

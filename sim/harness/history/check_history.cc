@@ -147,7 +147,7 @@ reports::CheckedWorkload check_requests(const HistoryFile& file, sim::workload::
   if (result.sentence.empty() && found.is_undecided) result.sentence = "The search was given up.";
   if (result.sentence.empty() && file.workload == "transactions")
     result.sentence = missing_reads(file.requests, promises.contains("keeps_writes"));
-  if (std::ranges::count(file.requests, Fate::ok, &sim::workload::Operation::fate) == 0)
+  if (!std::ranges::contains(file.requests, Fate::ok, &sim::workload::Operation::fate))
     result.sentence = "No request was answered.";
   return result;
 }

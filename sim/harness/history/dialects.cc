@@ -149,7 +149,7 @@ std::string_view text_in(const JsonObject& event, std::string_view field) {
 void erase_null_fields(JsonObject& event) {
   constexpr std::string_view kOptional[] = {"f", "key", "time", "swapped", "found", "result"};
   std::erase_if(event, [&kOptional](const JsonMember& member) {
-    return member.value.is_null() && std::ranges::count(kOptional, member.key) > 0;
+    return member.value.is_null() && std::ranges::contains(kOptional, member.key);
   });
 }
 

@@ -181,7 +181,7 @@ class EdnParser {
   }
 
   JsonValue unescaped(const std::string& text) const {
-    if (text.find('\\') == std::string::npos) return {text.substr(1, text.size() - 2)};
+    if (!text.contains('\\')) return {text.substr(1, text.size() - 2)};
     try {
       return parse_json(text, input_.name());
     } catch (const sim::ScenarioError&) {

@@ -50,7 +50,7 @@ void refuse_foreign_file(Input& input) {
     refuse("Fressian, Jepsen's binary format", kBeside);
   const std::string_view line = first_line_of(start);
   if (line.find_first_of("{[(:#") == line.npos && line.find_first_of(",;\t") != line.npos &&
-      !line.starts_with(';') && line.find("process") != line.npos)
+      !line.starts_with(';') && line.contains("process"))
     refuse("a table with a header, such as CSV", kGiveEvents);
 }
 

@@ -34,7 +34,7 @@ class Line {
     Words unknown;
     for (const JsonMember& member : object_) {
       if (std::find(kKeys.begin(), kKeys.end(), member.key) != kKeys.end()) continue;
-      if (has_requests && std::ranges::count(kKeysOfRequests, member.key) > 0) continue;
+      if (has_requests && std::ranges::contains(kKeysOfRequests, member.key)) continue;
       const std::string_view meant = nearest(member.key, {kKeys.data(), kDecidingKeys});
       if (!meant.empty() && find(meant) == nullptr)
         place(member.key).complain("there is no such key; did you mean " + in_quotes(meant) + '?');
@@ -184,7 +184,7 @@ Place place_of_line(const std::string& name, std::size_t number) {
 
 std::string update_result(const JsonValue& result, const Place& place) {
   const Words errors{sim::linear::kNotAnInteger, sim::linear::kOverflow, sim::linear::kTooLong};
-  const bool is_error = result.text() != nullptr && std::ranges::count(errors, *result.text()) > 0;
+  const bool is_error = result.text() != nullptr && std::ranges::contains(errors, *result.text());
   if (!is_error && result.number() == nullptr)
     place.complain("it is a whole number or one of " + joined(errors) + ", not " +
                    what_it_is(result));

@@ -69,7 +69,7 @@ JsonObject event_of(Input& columns) {
 bool looks_like_log(std::string_view start) {
   const std::string_view line = first_line_of(start);
   if (event_in(line)) return !begins_with_event(line);
-  return start.find("INFO") != start.npos && start.find(" jepsen.") != start.npos;
+  return start.contains("INFO") && start.contains(" jepsen.");
 }
 
 }  // namespace
@@ -83,7 +83,7 @@ bool looks_like_jepsen_text(std::string_view start) {
   // Also if its first line is wrong, so that the error speaks of the right format.
   std::string_view rest = line;
   return looks_like_log(start) || (take_process(rest) && !rest.empty()) ||
-         (start.find(":invoke") != start.npos && start.find(":type") == start.npos);
+         (start.contains(":invoke") && !start.contains(":type"));
 }
 
 std::uint64_t read_jepsen_text(Input& input, const EventSink& sink) {

@@ -19,8 +19,7 @@ void read_json_lines(Input& input, const EventSink& sink) {
 
 // Returns the byte after them.
 int skip_separators(Input& input) {
-  while (std::string_view(" \t\r\n,").find(static_cast<char>(input.peek())) != std::string::npos)
-    input.get();
+  while (std::string_view(" \t\r\n,").contains(static_cast<char>(input.peek()))) input.get();
   return input.peek();
 }
 

@@ -52,7 +52,7 @@ WarmWorkers& NodeKind::warm_workers() const {
 
 void NodeKind::add_known_assertions(const std::vector<std::string>& messages) const {
   for (const std::string& message : messages) {
-    if (std::ranges::count(known_assertions_, message) > 0) continue;
+    if (std::ranges::contains(known_assertions_, message)) continue;
     known_assertions_.push_back(message);
     warm_workers_.reset();
   }
@@ -82,7 +82,7 @@ Scenario pinned(const NodeKind& kind, const Scenario& scenario, std::uint64_t se
 std::unique_ptr<NodeKind> mistaken_kind(const NodeKind& sound, const std::string& option,
                                         const std::string& name) {
   const std::vector<KnownMistake> known = sound.known_mistakes();
-  if (std::ranges::count(known, name, &KnownMistake::name) > 0) return sound.with_mistake(name);
+  if (std::ranges::contains(known, name, &KnownMistake::name)) return sound.with_mistake(name);
   if (known.empty()) throw BadInput(option + ": these nodes have no mistakes to switch on");
   reading::Words names;
   for (const KnownMistake& mistake : known) names.emplace_back(mistake.name);

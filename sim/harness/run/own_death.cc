@@ -16,7 +16,7 @@ namespace quorate::sim {
 RunResult result_of_own_death(const Death& death, const RunOrder& run) {
   const CallSite& place = death.place;
   const std::string in_run = ", in " + run.scenario.file + ", seed " + std::to_string(run.seed);
-  const bool lacks_memory = death.last_words.find("std::bad_alloc") != std::string::npos;
+  const bool lacks_memory = death.last_words.contains("std::bad_alloc");
   if (lacks_memory && !place.is_in_brief_call())
     throw BadInput("there is not enough memory for this run" + in_run);
   endings::Finding finding{.frames = frames_of_turn(death.stack)};

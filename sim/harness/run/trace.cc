@@ -67,9 +67,9 @@ std::vector<std::string> TraceFilter::known_kinds() {
 }
 
 bool TraceFilter::lets_through(const RunEvent& event) const {
-  if (event.party != 0 && !parties.empty() && std::ranges::count(parties, event.party) == 0)
+  if (event.party != 0 && !parties.empty() && !std::ranges::contains(parties, event.party))
     return false;
-  const auto has = [this](std::string_view kind) { return std::ranges::count(kinds, kind) > 0; };
+  const auto has = [this](std::string_view kind) { return std::ranges::contains(kinds, kind); };
   return has("all") || has(kind_of(event.type)) || (event.is_intervention() && has("faults")) ||
          (!event.text.empty() && (kinds.empty() || has("usual")));
 }

@@ -43,7 +43,7 @@ void record_stuck_threads(const FailureDetails& details, Violated& violated) {
   const auto record = [&](endings::WaitKind kind) {
     for (const ThreadWait& wait : details.waits)
       if (wait.kind == kind &&
-          std::ranges::count(wait.stack, endings::Origin::user, endings::origin_of_frame) > 0)
+          std::ranges::contains(wait.stack, endings::Origin::user, endings::origin_of_frame))
         violated.stuck_stacks.push_back(wait.stack);
     return !violated.stuck_stacks.empty();
   };

@@ -89,7 +89,7 @@ FailureFile failure_file_of(const reading::JsonValue& whole, const JsonMapping& 
   reword_old_file(file);
   reading::JsonObject others = *without_retired(reading::UsersFile::saved_failure, whole).object();
   std::erase_if(others, [](const reading::JsonMember& member) {
-    return std::ranges::count(kFailureKeys, member.key) > 0;
+    return std::ranges::contains(kFailureKeys, member.key);
   });
   if (!others.empty()) file.other_keys = reading::json_line(others);
   return file;
@@ -174,7 +174,7 @@ std::optional<FailureFile> read_if_failure_file(const std::string& path) {
   const std::optional<std::string> packed = failure_text_in_pack(path);
   const std::string text =
       packed ? *packed : reading::InputFile(path).read(reading::kLargestText + 1);
-  if (text.find("\"check\"") == std::string::npos) return {};  // spares scenarios a second parse
+  if (!text.contains("\"check\"")) return {};  // spares scenarios a second parse
   // A test may have the name of its program.
   if (text.starts_with("\177ELF") || text.starts_with("#!")) return {};
   const reading::JsonValue whole = reading::parse_json(reading::text_from_bytes(text, path), path);

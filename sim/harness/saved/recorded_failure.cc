@@ -27,7 +27,7 @@ Likeness RecordedFailure::likeness_of(const Violated& failure, const Scenario& s
   const Signature seen = signature_of(failure, scenario);
   const Likeness likeness =
       compare(old_name ? renamed(*old_name, failure, scenario) : *signature, seen, &values);
-  return likeness == Likeness::moved && std::ranges::count(places_of_twins, place_text(seen)) > 0
+  return likeness == Likeness::moved && std::ranges::contains(places_of_twins, place_text(seen))
              ? Likeness::related
              : likeness;
 }

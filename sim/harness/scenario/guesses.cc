@@ -83,14 +83,14 @@ Meant probably_meant(std::string_view written, const Words& accepted) {
   const auto accepted_form = [&](std::string_view meant) {
     for (const std::string_view ending : {unit.empty() ? "_ms" : unit, unit})
       if (std::string word = std::string(meant).append(ending);
-          std::ranges::count(accepted, word) > 0)
+          std::ranges::contains(accepted, word))
         return word;
     return std::string();
   };
   if (stem.empty()) return {};
   if (std::string word = accepted_form(stem); !word.empty()) return {std::move(word)};
   for (const Synonyms& row : kSynonyms) {
-    if (std::ranges::count(row.guesses, stem) == 0) continue;
+    if (!std::ranges::contains(row.guesses, stem)) continue;
     if (std::string word = accepted_form(row.meant); !word.empty())
       return {std::move(word), row.with};
   }

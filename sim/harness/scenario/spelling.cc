@@ -13,7 +13,7 @@ namespace quorate::sim::reading {
 namespace {
 
 bool is_among(const Words& words, std::string_view word) {
-  return std::ranges::count(words, word) > 0;
+  return std::ranges::contains(words, word);
 }
 
 // Returns null if the object has no key with that spelling.
@@ -22,7 +22,7 @@ const KeyShape* key_spelt(std::string_view name, const Shape& object) {
       key != object.keys.end())
     return &*key;
   for (const KeyShape& key : object.keys)
-    if (std::ranges::count(other_spellings(key, object), name) > 0) return &key;
+    if (std::ranges::contains(other_spellings(key, object), name)) return &key;
   return nullptr;
 }
 

@@ -49,7 +49,7 @@ std::vector<std::string> other_spellings(const KeyShape& key, const Shape& objec
   std::vector<std::string> others;
   for (const char* const unit : {"_ms", "_us"}) {
     std::string name = std::string(key.key.substr(0, key.key.size() - own.size())) + unit;
-    if (std::ranges::count(object.keys, name, &KeyShape::key) == 0)
+    if (!std::ranges::contains(object.keys, name, &KeyShape::key))
       others.push_back(std::move(name));
   }
   return others;

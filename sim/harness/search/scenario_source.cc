@@ -41,7 +41,7 @@ std::optional<NamedScenario> named(const NodeKind& kind, const std::string& word
   for (const NamedScenario& scenario : all) names.emplace_back(scenario.name);
   const std::string stem = fs::path(word).stem().string();
   const std::string meant =
-      std::ranges::count(names, stem) > 0
+      std::ranges::contains(names, stem)
           ? "; the scenario that comes with quorate is called by its name alone: " + stem
           : reading::did_you_mean_one_of(stem, names);
   if (!is_name(word)) throw ScenarioError(word + ": there is no such file" + meant);

@@ -105,7 +105,7 @@ void find_sites(const NodeKind& kind, bool is_default, const SweepOptions& optio
 
 bool is_planned(const FailedTrial& trial, const SweepPlan& plan, const SweepStart& start) {
   return !start.is_all && trial.seed >= plan.first_seed && trial.seed <= plan.last_seed &&
-         std::ranges::count(start.scenarios, trial.scenario, &Scenario::file) > 0;
+         std::ranges::contains(start.scenarios, trial.scenario, &Scenario::file);
 }
 
 void add_failed_trial(const NodeKind& kind, const SweepOptions& options, SweepStart& start) {

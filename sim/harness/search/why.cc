@@ -327,7 +327,7 @@ class WhySearch {
       if (!suspect->is_needed()) continue;
       reports::FaultGroup& group = why.groups.emplace_back();
       for (const std::size_t fault : suspect->faults) {
-        if (std::ranges::count(group.kinds, kinds_[fault]) == 0)
+        if (!std::ranges::contains(group.kinds, kinds_[fault]))
           group.kinds.push_back(kinds_[fault]);
         ++(struck_at_[fault] == Time::never() ? group.later : group.struck);
       }

@@ -99,7 +99,7 @@ struct FaultMerger {
     scenario.faults[span.index] = fault;
     std::vector<FaultEntry> kept;
     for (std::size_t i = 0; i < scenario.faults.size(); ++i)
-      if (std::ranges::count(later, i) == 0) kept.push_back(scenario.faults[i]);
+      if (!std::ranges::contains(later, i)) kept.push_back(scenario.faults[i]);
     scenario.faults = std::move(kept);
     return scenario;
   }

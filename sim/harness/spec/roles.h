@@ -36,7 +36,7 @@ struct Offers {
   std::vector<Site> sites = {};  // sorted by name
   std::shared_ptr<const std::vector<Tour>> tours = {};  // the runs that discovered `sites`
 
-  bool has_action(std::string_view name) const { return std::ranges::count(actions, name) > 0; }
+  bool has_action(std::string_view name) const { return std::ranges::contains(actions, name); }
   bool has_fault(FaultKind kind) const {
     return !without.contains(kind) && (kind != FaultKind::action || !actions.empty());
   }

@@ -87,11 +87,11 @@ void check_promises(const Entry& entry, const Promises& promises,
                     std::vector<std::string_view> others) {
   others.insert(others.begin(), entry.promises.begin(), entry.promises.end());
   for (const std::string& promise : promises) {
-    if (std::ranges::count(others, promise) > 0) continue;
+    if (std::ranges::contains(others, promise)) continue;
     std::string problem = "there is no promise " + reading::in_quotes(promise) +
                           reading::did_you_mean(promise, others);
     for (const Entry& other : catalogue())
-      if (std::ranges::count(other.promises, promise) > 0)
+      if (std::ranges::contains(other.promises, promise))
         problem = reading::in_quotes(promise) + " is a promise of the workload " +
                   reading::in_quotes(other.name) + ", not of " + reading::in_quotes(entry.name);
     throw BadInput(problem + " (promises: " + reading::joined(others) + ')');

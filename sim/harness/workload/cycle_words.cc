@@ -28,7 +28,7 @@ CycleName name_of(const Path& cycle) {
   if (count(rw) < 2) term = count(rw) == 1 ? "G-single" : count(wr) > 0 ? "G1c" : "G0";
   if (count(real_time) > 0) term += " with real time";
 
-  if (std::ranges::count(cycle, kUnseen, &Edge::place) > 0)
+  if (std::ranges::contains(cycle, kUnseen, &Edge::place))
     return {"write conflict", "G-SI", "concurrent transactions appended to the same key"};
   if (precedes_rw(real_time))
     return {"stale read", term, "a transaction missed an append that took effect before it began"};

@@ -73,7 +73,7 @@ bool KeptWrites::draw_conflict(const Choice& choice, std::uint64_t nth,
   constexpr std::int64_t kPercentIfOpen = 50, kPercentIfConfirmed = 25;
   if (!has_conflicts_ || keys_.empty()) return false;
   const Key& newest = keys_.at(own_key(keys_.size() - 1));
-  return std::ranges::count(newest.writes, request.client, &Write::client) == 0 &&
+  return !std::ranges::contains(newest.writes, request.client, &Write::client) &&
          choice.percent(newest.confirmed_at == Time::never() ? kPercentIfOpen : kPercentIfConfirmed,
                         Purpose::own_key, request.client, nth);
 }

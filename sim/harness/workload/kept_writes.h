@@ -53,7 +53,7 @@ class KeptWrites final : public Registers {
 
     bool must_have_value() const { return confirmed_at != Time::never() && !is_deleted; }
     bool was_written(std::string_view value) const {
-      return std::ranges::count(writes, value, &Write::value) > 0;
+      return std::ranges::contains(writes, value, &Write::value);
     }
   };
 

@@ -30,15 +30,14 @@ bool parse_request(std::string_view request, std::vector<Step>& steps) {
     Step& step = steps.emplace_back(Step{verb == "append", take_word(request), {}});
     if (verb == "read" && !step.key.empty()) continue;
     step.text = take_word(request);
-    const bool is_value =
-        !step.text.empty() && step.text != "-" && step.text.find(',') == verb.npos;
+    const bool is_value = !step.text.empty() && step.text != "-" && !step.text.contains(',');
     if (!step.is_append || !is_value) return false;
   }
   return true;
 }
 
 bool parse_answer(std::string_view answer, std::vector<Step>& steps) {
-  if (answer.find(",,") != answer.npos) return false;
+  if (answer.contains(",,")) return false;
   for (Step& step : steps) {
     if (step.is_append) continue;
     const std::string_view list = take_word(answer);

@@ -42,7 +42,7 @@ std::string Call::text(Address from, std::size_t longest, int if_longer) const {
     const std::string_view found(part.data(), size);
     all += found.substr(0, found.find('\0'));
     require(all.size() <= longest, if_longer);
-    if (found.find('\0') != found.npos) return all;
+    if (found.contains('\0')) return all;
   }
 }
 

@@ -136,8 +136,8 @@ void note_write(Machine& machine, InodeId file) {
   machine.has_written = true;
   if (machine.has_data) return;
   const std::string path = machine.disk.path_of(file);
-  const bool is_scratch = machine.disk.is_scratch(file) || path.ends_with(".pid") ||
-                          path.find("/__pycache__") != path.npos;
+  const bool is_scratch =
+      machine.disk.is_scratch(file) || path.ends_with(".pid") || path.contains("/__pycache__");
   machine.has_data = !is_scratch;
 }
 

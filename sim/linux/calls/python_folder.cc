@@ -14,7 +14,7 @@ namespace {
 bool can_be_imported(std::string_view name, const InstalledFile& file, std::size_t& budget,
                      int depth = 0) {
   constexpr int kDeepest = 3;
-  if (S_ISREG(file.mode) || name.find('.') != name.npos) return has_suffix_of_module(name);
+  if (S_ISREG(file.mode) || name.contains('.')) return has_suffix_of_module(name);
   if (name == "__pycache__") return false;
   return !S_ISDIR(file.mode) || depth == kDeepest ||
          std::ranges::any_of(file.names(budget), [&](std::string_view inner) {

@@ -237,7 +237,7 @@ Time fire_due_timers(Kernel& kernel, Machine& machine, Process& process) {
     const auto thread = machine.threads.find(timer.thread);
     Thread* const to = thread == machine.threads.end() ? nullptr : &thread->second;
     const std::vector<Signal>& pending = to != nullptr ? to->pending : process.pending;
-    if (std::ranges::count(pending, timer.signal.number, &Signal::number) == 0)
+    if (!std::ranges::contains(pending, timer.signal.number, &Signal::number))
       send_signal(kernel, machine, process, timer.signal, to);
   }
   return next;

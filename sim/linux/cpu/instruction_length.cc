@@ -95,7 +95,7 @@ Instruction decode(std::span<const std::uint8_t> code) {
   parts.opcode = bytes[at - 1];
   const std::size_t full = is_short && !is_wide ? 2 : 4;
   const bool is_test = (bytes[at] >> 3 & 7) < 2;
-  if (std::string_view("mbdtT").find(shape) != std::string_view::npos) {
+  if (std::string_view("mbdtT").contains(shape)) {
     parts.mod_rm_at = at;
     at += operand_length(bytes[at], bytes[at + 1]);
   }

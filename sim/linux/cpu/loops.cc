@@ -134,7 +134,7 @@ Stop run_watching_loops(const RealMemory& memory, const Regions& regions, Regist
                         ClockReadings& clock, std::span<const Address> known, LoopTraps& traps,
                         const std::function<bool()>& gives_up) {
   LoopWatch watch(memory, regions, registers, clock);
-  const auto is_known = [&](Address at) { return std::ranges::count(known, at) > 0; };
+  const auto is_known = [&](Address at) { return std::ranges::contains(known, at); };
   if (is_known(registers.rip)) {
     traps.clear(memory);
     if (!watch.run(kOneInstruction)) return watch.stop;

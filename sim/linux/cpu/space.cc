@@ -235,7 +235,7 @@ std::optional<Stop> Space::follow(Registers& registers, ClockReadings& clock,
   while (pass.add_instruction(*this, registers)) {
     const Stop stop = memory_.run(registers, clock, kOneInstruction);
     if (stop.kind != Stop::Kind::interrupted) return stop;
-    if (std::ranges::count(loops, registers.rip) > 0) return Stop{.kind = Stop::Kind::loops};
+    if (std::ranges::contains(loops, registers.rip)) return Stop{.kind = Stop::Kind::loops};
   }
   return {};
 }

@@ -57,7 +57,7 @@ ImageUser user_of(const ContainerImage& image, const std::string& wanted) {
     return user;
   }
   for (const Account& group : groups)
-    if (!own.name.empty() && (',' + group.fourth + ',').find(',' + own.name + ',') != wanted.npos)
+    if (!own.name.empty() && (',' + group.fourth + ',').contains(',' + own.name + ','))
       user.further_groups.push_back(group.id);
   return user;
 }

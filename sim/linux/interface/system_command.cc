@@ -28,7 +28,7 @@ bool is_shell_operator(const std::string& word, const std::vector<std::string>& 
   static const Words kOperators{">",  ">>", "<", "2>",  "2>>",  "&>",         "|",          "||",
                                 "&&", "&",  ";", ">&2", "2>&1", ">/dev/null", "2>/dev/null"};
   const auto is_exec = [](const std::string& one) { return one == "-exec" || one == "-execdir"; };
-  return std::ranges::count(kOperators, word) > 0 &&
+  return std::ranges::contains(kOperators, word) &&
          (word != ";" || std::ranges::none_of(line, is_exec));
 }
 
@@ -91,8 +91,7 @@ std::string why_not_found(const std::string& name, const fs::path& folder) {
   if (name.starts_with('$') || name.starts_with('~') || name == "cd" || name == "exec" ||
       name == "export" || name == "source" || name == "ulimit")
     return problem + ": " + kUseShell + ", or use {here} for the system file's folder";
-  if (name.find('/') == name.npos)
-    return problem + " on the PATH; ./NAME is one in " + folder.string();
+  if (!name.contains('/')) return problem + " on the PATH; ./NAME is one in " + folder.string();
   if (host::is_file(folder / name))
     return shown(name, 200) + " is not executable; chmod +x makes it so";
   return problem + " in " + folder.string();
@@ -135,7 +134,7 @@ SystemCommand find_command(std::vector<std::string> words, TextsByName variables
   add_usual_variables(variables);
   const std::string name = words.front();
   const bool is_own = files.contains((fs::path("/data") / name).lexically_normal());
-  const bool is_bare = name.find('/') == name.npos;
+  const bool is_bare = !name.contains('/');
   SystemCommand command{is_bare ? find_on(users_path(), name).path : "", std::move(words)};
   if (command.path.empty() && is_own) {
     command.path = name;
@@ -162,7 +161,7 @@ ProgramHints hints_on_program(std::vector<std::string> words) {
   words = without_assignments(std::move(words), variables);
   const std::string& name = words.front();
   ProgramHints hints;
-  const ProgramOnPath found = find_on(name.find('/') == name.npos ? users_path() : "", name);
+  const ProgramOnPath found = find_on(!name.contains('/') ? users_path() : "", name);
   if (!found.skipped_shim.empty())
     hints.on_version = shown(name, 200) + " is " + found.path + " here, since " +
                        found.skipped_shim +
@@ -170,7 +169,7 @@ ProgramHints hints_on_program(std::vector<std::string> words) {
                        "your shell uses, give that program's whole path.";
   const std::string tool = fs::path(name).filename();
   if (words.size() > 1 && words[1] == "run" &&
-      std::ranges::count(Words{"go", "cargo", "dotnet", "gradle", "gradlew"}, tool) > 0)
+      std::ranges::contains(Words{"go", "cargo", "dotnet", "gradle", "gradlew"}, tool))
     hints.on_build = '`' + tool +
                      " run` would build the program inside the simulator. Build it first, and give "
                      "the command that starts the result.";
@@ -182,7 +181,7 @@ std::string path_of_terminal() {
   std::istringstream all(users_path());
   for (std::string folder; std::getline(all, folder, ':');)
     if (folder.starts_with('/') && host::is_folder(folder) &&
-        std::ranges::count(folders, folder) == 0)
+        !std::ranges::contains(folders, folder))
       folders.push_back(folder);
   std::ranges::stable_sort(folders, {},
                            [](const std::string& one) { return one.ends_with("/shims"); });
@@ -230,7 +229,7 @@ void check_script(const std::string& path, const Place& at) {
   line = line.substr(0, line.find('\n'));
   if (line.starts_with("\xEF\xBB\xBF#!"))
     at.complain(shown(path, 200) + " has a byte order mark before its #!; save it without one");
-  if (line.starts_with("#!") && line.ends_with('\r') && line.find(" -") == line.npos)
+  if (line.starts_with("#!") && line.ends_with('\r') && !line.contains(" -"))
     at.complain(shown(path, 200) + " has the line ends of Windows (CRLF); save it with LF");
 }
 

@@ -28,7 +28,7 @@ Sharing sharing_of(std::string_view instruction) {
   const int rex = opcode >> 4 == 4 ? std::exchange(opcode, next()) : 0;
   constexpr std::string_view kLongMoves = "\x10\x11\x28\x29\xb6\xb7\xbe\xbf";
   const bool has_operand = opcode == 0x0f
-                               ? kLongMoves.find(static_cast<char>(next())) != kLongMoves.npos
+                               ? kLongMoves.contains(static_cast<char>(next()))
                                : (opcode < 0x40 && (opcode & 7) < 4) || (opcode | 1) == 0xc7 ||
                                      (opcode >= 0x80 && opcode <= 0x8b) || opcode == 0xff;
   const int mod_rm = next(), mod = mod_rm >> 6;
@@ -44,7 +44,7 @@ Sharing sharing_of(std::string_view instruction) {
 // (cpu/call_sites.h).
 bool can_be_replaced(std::string_view code, std::size_t at) {
   return code[at] != '\xf4' && code[at] != '\xcc' &&
-         code.substr(at - std::min<std::size_t>(at, 4), 13).find("\x0f\x05") == code.npos;
+         !code.substr(at - std::min<std::size_t>(at, 4), 13).contains("\x0f\x05");
 }
 
 std::vector<CodeSite> sites_of(const InstalledFile& file, std::vector<FunctionRange> functions,

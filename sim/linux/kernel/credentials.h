@@ -25,7 +25,7 @@ struct Credentials {
 
   FileOwner owner() const { return {user.effective, group.effective}; }
   bool is_in(std::uint32_t id) const {
-    return id == group.effective || std::ranges::count(further_groups, id) > 0;
+    return id == group.effective || std::ranges::contains(further_groups, id);
   }
   // Returns whether `mode` grants all of `wanted`, which is made of R_OK, W_OK and X_OK.
   bool may(int wanted, FileOwner file, std::uint32_t mode) const {

@@ -477,7 +477,7 @@ void Kernel::end_command(Machine& machine, const Process& process) const {
 }
 
 void Kernel::bury(Machine& machine) {
-  if (std::ranges::count(machine.all_threads(), Thread::State::ended, &Thread::state) > 0) {
+  if (std::ranges::contains(machine.all_threads(), Thread::State::ended, &Thread::state)) {
     std::erase_if(machine.threads,
                   [](const auto& entry) { return entry.second.state == Thread::State::ended; });
     machine.thread_list.forget();

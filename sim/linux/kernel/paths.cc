@@ -155,7 +155,7 @@ bool starts_empty(const FileSystem& disk, InodeId folder) {
     return false;
   if (inode.parent == FileSystem::kRoot) return inode.name == "var" || inode.name == "run";
   return disk.at(inode.parent).name == "var" &&
-         std::ranges::count(kDiskFolders, disk.path_of(folder)) > 0;
+         std::ranges::contains(kDiskFolders, disk.path_of(folder));
 }
 
 std::uint32_t mode_of(const FileSystem& disk, FileRef file) {

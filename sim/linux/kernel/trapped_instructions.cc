@@ -81,7 +81,7 @@ void find_in_segment(const InstalledFile& file, const Elf64_Phdr& segment, Opcod
 void refuse_thread_sanitizer(const InstalledFile& file) {
   const Elf64_Shdr table = file.section(".dynstr");
   const auto names = file.items<char>(table.sh_offset, table.sh_size);
-  if (std::string_view(names.data(), names.size()).find("__tsan_init") != std::string_view::npos)
+  if (std::string_view(names.data(), names.size()).contains("__tsan_init"))
     throw CannotRun(file.path +
                     " is built with ThreadSanitizer, which can't run in the simulator; "
                     "build it without -fsanitize=thread");

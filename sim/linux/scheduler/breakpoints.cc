@@ -53,7 +53,7 @@ std::string breakpoints_in(const Machine& machine) {
       if (thread.pid != pid || thread.state == Thread::State::ended) continue;
       const std::string stop = " || $rdi == " + hex(thread.registers.rip);
       stops += stop;
-      if (std::ranges::count(stack_of(process, thread).frames, "abort", &CodeAddress::function) > 0)
+      if (std::ranges::contains(stack_of(process, thread).frames, "abort", &CodeAddress::function))
         in_abort = stop;
     }
   }

@@ -85,7 +85,7 @@ bool is_handover(long call) {
   constexpr long kCalls[] = {SYS_write,   SYS_writev,   SYS_pwrite64, SYS_sendto,
                              SYS_sendmsg, SYS_sendmmsg, SYS_fsync,    SYS_fdatasync,
                              SYS_rename,  SYS_renameat, SYS_kill};
-  return std::ranges::count(kCalls, call) > 0;
+  return std::ranges::contains(kCalls, call);
 }
 
 // An aimed stall holds only these calls: holding all rare calls drowned the one that mattered. A

@@ -41,8 +41,7 @@ bool is_searched_for(std::string_view path) {
   constexpr std::array kParts{"/lib/python", "/lib64/python", ".so.",           "._pth",
                               "/pyvenv.cfg", "/Setup.local",  "/pybuilddir.txt"};
   return has_suffix_of_module(path) || is_setting(path) ||
-         std::ranges::any_of(kParts,
-                             [&](const char* part) { return path.find(part) != path.npos; });
+         std::ranges::any_of(kParts, [&](const char* part) { return path.contains(part); });
 }
 
 bool is_of_host(const FileSystem& disk, FileRef file) {
@@ -53,8 +52,7 @@ bool is_of_host(const FileSystem& disk, FileRef file) {
 // In doubt it may.
 bool may_be_module(const FileSystem& disk, std::string_view name, FileRef file) {
   const std::uint32_t mode = mode_of(disk, file);
-  if (name.find('.') != name.npos || !(S_ISDIR(mode) || S_ISLNK(mode)))
-    return has_suffix_of_module(name);
+  if (name.contains('.') || !(S_ISDIR(mode) || S_ISLNK(mode))) return has_suffix_of_module(name);
   return S_ISLNK(mode) || is_of_host(disk, file) ||
          std::ranges::any_of(disk.at(file.inode).entries, [&](const auto& entry) {
            return may_be_module(disk, entry.first, {entry.second});

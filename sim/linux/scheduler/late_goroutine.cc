@@ -54,7 +54,7 @@ class Goroutine {
     thread.registers.rsp = words_[kSp];
     thread.registers.rip = words_[kPc];
     CodeStack frames = stack_of(process, thread).frames;
-    if (std::ranges::count(frames, endings::Origin::user, endings::origin_of_frame) == 0) return {};
+    if (!std::ranges::contains(frames, endings::Origin::user, endings::origin_of_frame)) return {};
     return frames;
   }
 
@@ -100,7 +100,7 @@ Address find_goroutine_list(const Space& space, const std::string& file, Address
 LateGoroutine late_goroutine_of(const Process& process, const Thread& thread, Time now) try {
   const CodeStack frames = stack_of(process, thread).frames;
   if (frames.empty() || !frames.back().function.starts_with("runtime.") ||
-      std::ranges::count(frames, endings::Origin::user, endings::origin_of_frame) > 0)
+      std::ranges::contains(frames, endings::Origin::user, endings::origin_of_frame))
     return {};
   if (const std::optional<Goroutine> served = goroutine_served_by(*process.space, thread))
     if (CodeStack stack = served->users_stack(process, thread); !stack.empty())

@@ -65,7 +65,7 @@ bool is_generated(const Call& call, const std::string& path) {
 // Returns whether each start must look up this path for itself. The shared folder changes between
 // starts, and an image would hide a missing file from KernelObserver::file_not_found().
 bool needs_own_lookup(const Call& call, const std::string& path) try {
-  if (path.find(kSharedFolder) != path.npos) return true;
+  if (path.contains(kSharedFolder)) return true;
   if (!call.process.command.traits.notes_missing_files) return false;
   const Found found = find_path(call.disk, call.viewpoint(), path, true);
   const std::string folder = path_of(call.disk, found.directory);
@@ -133,8 +133,7 @@ bool is_constant_open(const Call& call, int directory, const std::string& path, 
   // Python 3.14 looks for the bounds of its stack.
   if (how.python != nullptr && path == "/proc/self/maps") return true;
   return is_constant_path(call, directory, path, how) && directory == AT_FDCWD &&
-         !is_generated(call, path) && !path.starts_with("/dev/std") &&
-         path.find("/fd/") == path.npos;
+         !is_generated(call, path) && !path.starts_with("/dev/std") && !path.contains("/fd/");
 }
 
 // Whether the call finds the same, and changes only its own process, whenever the command starts.
@@ -178,7 +177,7 @@ bool is_preparation(Call& call, const Preparation& how) {
       case SYS_ioctl:
         return argument(1) == TCGETS || argument(1) == kTcgets2 ||
                (argument(1) == FIOCLEX && first > STDERR_FILENO);
-      default: return std::ranges::count(kOwnAffairs, number) > 0;
+      default: return std::ranges::contains(kOwnAffairs, number);
     }
   } catch (const CallFails&) {
     return false;
@@ -187,8 +186,7 @@ bool is_preparation(Call& call, const Preparation& how) {
 
 bool is_in_linker(const Process& process, const Thread& thread) {
   const auto code = process.space->region_at(thread.registers.rip);
-  return code != process.space->regions().end() &&
-         code->second.path.find("/ld-") != std::string::npos;
+  return code != process.space->regions().end() && code->second.path.contains("/ld-");
 }
 
 // The dynamic linker measures itself with `rdtsc`, and takes the canary of the stack from

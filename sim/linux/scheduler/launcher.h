@@ -75,7 +75,7 @@ class Launcher {
     int pid = 0;
     bool with_sockets = true, with_getpid = true;  // false: such a call ends the image
 
-    bool is_for_any_pid() const { return std::ranges::count(kTrialPids, pid) > 0; }
+    bool is_for_any_pid() const { return std::ranges::contains(kTrialPids, pid); }
   };
   // What such a node's start depends on, besides its look-ups: the working folder, and the files
   // of the program.

@@ -28,7 +28,7 @@ bool is_of_loading(long call) {
       SYS_newfstatat, SYS_statx,        SYS_getdents64,    SYS_readlink, SYS_access,  SYS_ioctl,
       SYS_fcntl,      SYS_mmap,         SYS_mprotect,      SYS_munmap,   SYS_madvise, SYS_brk,
       SYS_getcwd,     SYS_rt_sigaction, SYS_rt_sigprocmask};
-  return std::ranges::count(kCalls, call) > 0;
+  return std::ranges::contains(kCalls, call);
 }
 
 // On a socket. A timer for the answer mostly follows, and no call shows that of an event loop
@@ -37,7 +37,7 @@ bool has_sent(Machine& machine, const Thread& thread, const FinishedCall& call) 
   constexpr long kCalls[] = {SYS_write, SYS_writev, SYS_sendto, SYS_sendmsg};
   const auto& descriptors = machine.processes.at(thread.pid).descriptors;
   const auto descriptor = static_cast<std::uint32_t>(thread.registers.rdi);
-  if (call.result <= 0 || std::ranges::count(kCalls, call.number) == 0 ||
+  if (call.result <= 0 || !std::ranges::contains(kCalls, call.number) ||
       descriptor >= descriptors.size())
     return false;
   const auto file = machine.files.find(descriptors[descriptor].file);

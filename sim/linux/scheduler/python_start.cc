@@ -115,8 +115,7 @@ void PythonStart::performed(const Call& call) {
   const std::string opened =
       registers.rax == SYS_openat ? call.text(Path{argument_of(registers, 1)}) : "";
   if (opened.ends_with(".pyc")) readings_of_imports_ = SIZE_MAX;
-  if ((opened.ends_with(".pyc") || opened.ends_with(".py")) &&
-      opened.find("/encodings/") == opened.npos)
+  if ((opened.ends_with(".pyc") || opened.ends_with(".py")) && !opened.contains("/encodings/"))
     has_imported_ = true;
   if (registers.rax != SYS_getrandom || !is_reading_) return;
   const Address at = argument_of(registers, 0);

@@ -29,7 +29,7 @@ constexpr std::string_view kRuntimeLoops[] = {"runtime.sysmon", "runtime.templat
 constexpr int kFirstThreads = 16;
 
 bool has_any_part(const std::string& text, std::span<const std::string_view> parts) {
-  return std::ranges::any_of(parts, [&](auto part) { return text.find(part) != text.npos; });
+  return std::ranges::any_of(parts, [&](auto part) { return text.contains(part); });
 }
 
 // Without the arguments of templates, and the folders of a Go package.

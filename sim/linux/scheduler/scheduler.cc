@@ -62,7 +62,7 @@ void adopt_loop(Process& process, const SharedLoop& loop) {
   for (const auto& [begin, code] : process.space->regions()) {
     const Address at = begin + loop.offset - code.offset;
     if (code.path == loop.file && (code.protection & PROT_EXEC) != 0 &&
-        is_within(at, 1, begin, code.end) && std::ranges::count(process.counting_loops, at) == 0)
+        is_within(at, 1, begin, code.end) && !std::ranges::contains(process.counting_loops, at))
       process.counting_loops.push_back(at);
   }
 }
@@ -300,7 +300,7 @@ class Turn {
 
   void take_loop(Process& process, Thread& thread, const Stop& stop) {
     const auto is_alive = [](const auto& one) { return one.second.state != ThreadState::ended; };
-    const bool is_counting = std::ranges::count(process.counting_loops, thread.registers.rip) > 0;
+    const bool is_counting = std::ranges::contains(process.counting_loops, thread.registers.rip);
     if ((thread.loop == 0 && !is_counting && process.pending.empty() &&
          machine_.next_timer_at == Time::never() &&
          std::ranges::count_if(machine_.threads, is_alive) == 1) ||

@@ -50,14 +50,14 @@ void SpinWatch::begin() {
 void SpinWatch::list_breakpoints() {
   breakpoints_ = process_.counting_loops;
   const auto add = [this](Address at) {
-    if (at != 0 && std::ranges::count(breakpoints_, at) == 0) breakpoints_.push_back(at);
+    if (at != 0 && !std::ranges::contains(breakpoints_, at)) breakpoints_.push_back(at);
   };
   for (const FamiliarLoop& loop : process_.familiar_loops) add(loop.at);
   add(thread_.loop);
 }
 
 bool SpinWatch::is_threads_loop(Address at) const {
-  return at == thread_.loop || std::ranges::count(process_.counting_loops, at) > 0;
+  return at == thread_.loop || std::ranges::contains(process_.counting_loops, at);
 }
 
 Stop SpinWatch::run(ClockReadings& clock) {

@@ -43,7 +43,7 @@ Reply value_at(const std::string& path, const std::string& body, bool knows_miss
 }
 
 bool has_status(const HttpResponse& response, const std::vector<std::int64_t>& statuses) {
-  return std::ranges::count(statuses, response.status) > 0;
+  return std::ranges::contains(statuses, response.status);
 }
 
 std::string trimmed_body(const HttpResponse& response) {

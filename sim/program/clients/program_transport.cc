@@ -47,7 +47,7 @@ class ClientProcess {
   bool take_answer() {
     for (; take_line(); line_.clear()) {
       if (std::exchange(may_be_empty_, false) && line_ == "\n") continue;
-      if (has_announced_ || line_.find(kAssertionsFile) == line_.npos) return true;
+      if (has_announced_ || !line_.contains(kAssertionsFile)) return true;
       has_announced_ = may_be_empty_ = true;
     }
     return false;

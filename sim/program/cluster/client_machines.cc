@@ -339,7 +339,7 @@ void ClientMachines::check_value_path(const Request& request, Reply& reply) {
   const std::string problem =
       "the path `value` finds nothing in " + reading::shown(reply.unmatched, 200);
   for (const std::string& value : confirmed_values_)
-    if (reply.unmatched.find('"' + value + '"') != std::string::npos)
+    if (reply.unmatched.contains('"' + value + '"'))
       throw FaultyClient(problem + ", which has the value " + reading::in_quotes(value));
   const auto write = written_.lower_bound({request.key, ""});
   if (write != written_.end() && write->first == request.key)

@@ -176,7 +176,7 @@ void OwnChecks::answered(Party machine) {
   if (copy == copies_.end()) return;
   copy->second.was_answered = true;
   // Its tries so far show nothing about any other command.
-  if (std::ranges::count(unanswered(), copy->second.command) > 0) late_try_at_ = Time::never();
+  if (std::ranges::contains(unanswered(), copy->second.command)) late_try_at_ = Time::never();
   answered_at_[copy->second.command] = now();
 }
 
@@ -308,7 +308,7 @@ void OwnChecks::end_copies() {
 void OwnChecks::watch_tries(Party machine) {
   const Copy& copy = copies_.at(machine);
   if (copy.id == 0 || !run_.machines.is_trying_network(machine) ||
-      std::ranges::count(unanswered(), copy.command) == 0)
+      !std::ranges::contains(unanswered(), copy.command))
     return;
   has_tried_again_ = true;
   if (has_waited(microseconds(recover_within_.us() / 2)))

@@ -63,7 +63,7 @@ RawMembers take_object(std::string_view& rest) {
 
 std::string decoded_text(std::string_view raw) {
   std::string text(unquoted(raw));
-  if (text.find('\\') == text.npos) return text;
+  if (!text.contains('\\')) return text;
   try {
     return *reading::parse_json(reports::printable(raw), "").text();
   } catch (const ScenarioError&) {

@@ -91,7 +91,7 @@ std::vector<NodeLine> telling_lines(std::span<const NodeLine> lines) {
         chosen.push_back(&line);
   std::vector<NodeLine> result;
   for (const NodeLine& line : lines)
-    if (std::ranges::count(chosen, &line) > 0) result.push_back(line);
+    if (std::ranges::contains(chosen, &line)) result.push_back(line);
   return result;
 }
 

@@ -555,7 +555,7 @@ class Surveyor {
       survey_.say(
           "If a node prints such a line for each committed entry, add `applied`. "
           "quorate then checks that every member catches up.");
-      if (applied.find("{entry}") == applied.npos)
+      if (!applied.contains("{entry}"))
         survey_.say("To compare the entries, too, mark their place in that pattern with {entry}.");
       patterns.push_back({"applied", applied});
     }

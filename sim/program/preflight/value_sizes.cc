@@ -21,7 +21,7 @@ bool has_crashed(const RunResult& run) {
 // A crash is no limit on the size of values, even if `restarts` excuses it.
 bool has_further_excuse(const RunResult& run, const RunResult& other) {
   return std::ranges::any_of(run.coverage.excused_errors, [&](const std::string& one) {
-    return std::ranges::count(other.coverage.excused_errors, one) == 0;
+    return !std::ranges::contains(other.coverage.excused_errors, one);
   });
 }
 

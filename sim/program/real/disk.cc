@@ -142,7 +142,7 @@ std::vector<std::pair<fs::path, std::string>> Disk::files() const {
 void Disk::write_back(const HarmedFiles& except) const {
   const auto pattern_of = [](const HarmedFile& file) { return path_pattern(file.path); };
   for (const auto& [path, pattern] : files())
-    if (std::ranges::count(except, pattern, pattern_of) == 0)
+    if (!std::ranges::contains(except, pattern, pattern_of))
       ::sync_file_range(opened(path, O_RDONLY).get(), 0, 0, SYNC_FILE_RANGE_WRITE_AND_WAIT);
   must(::fsync(opened(folder_, O_TMPFILE | O_WRONLY).get()), "commit a journal");
 }

@@ -68,7 +68,7 @@ class RealFirstStart final : public FirstStart {
 std::set<long> calls_to_trap(const RealPlan& plan) {
   std::set<long> calls = calls_with_objects();
   for (const RecordedRun::HeldCall& hold : plan.holds) calls.insert(hold.what.number);
-  if (std::ranges::count(plan.scenario.faults, FaultKind::slow_disk, &FaultEntry::fault) > 0)
+  if (std::ranges::contains(plan.scenario.faults, FaultKind::slow_disk, &FaultEntry::fault))
     calls.insert(SYS_io_submit);
   return calls;
 }
@@ -91,7 +91,7 @@ RealMachines::RealMachines(const System& system, const RealPlan& plan, World& wo
       first.finish_setup(node, command);
       rack_.kill(node);
     }
-    if (std::ranges::count(plan.scenario.faults, FaultKind::wipe_disk, &FaultEntry::fault) > 0 ||
+    if (std::ranges::contains(plan.scenario.faults, FaultKind::wipe_disk, &FaultEntry::fault) ||
         drill_of(plan.scenario) == DrillKind::data_loss)
       rack_.at(node).disk.save();
     states_[node] = {};

@@ -30,7 +30,7 @@ const CallClass* counterpart_of(const CallClass& wanted, const CallCounts& real,
     if (call == wanted) return &call;
   for (const auto& [call, count] : real)
     if (are_similar(call, wanted) &&
-        std::ranges::count(simulated.calls, call, &RecordedRun::Call::what) == 0)
+        !std::ranges::contains(simulated.calls, call, &RecordedRun::Call::what))
       return &call;
   return nullptr;
 }

@@ -32,7 +32,7 @@ bool CallClass::is_sync() const {
 }
 
 bool CallClass::is_write() const {
-  return is_on_file() && std::ranges::count(kWritingCalls, number) > 0;
+  return is_on_file() && std::ranges::contains(kWritingCalls, number);
 }
 
 std::set<long> calls_with_objects() {

@@ -12,8 +12,7 @@ namespace {
 // Times and names of days and months differ from run to run, but they come first.
 bool is_like(const std::string& line, const std::string& alarm) {
   const std::string part = steady_part(alarm, {alarm});
-  return part.empty() ? without_digits(line) == without_digits(alarm)
-                      : line.find(part) != std::string::npos;
+  return part.empty() ? without_digits(line) == without_digits(alarm) : line.contains(part);
 }
 
 LogLines::const_iterator first_alarm(const LogLines& log, const LogLines& alarms) {
@@ -54,7 +53,7 @@ std::string steady_part(std::string_view text, const LogLines& lines) {
   const auto offer = [&](std::string_view part) {
     part = trimmed(part);
     if (part.size() >= std::max(kShortest, best.size() + 1) &&
-        std::ranges::any_of(lines, [part](auto& line) { return line.find(part) != line.npos; }))
+        std::ranges::any_of(lines, [part](auto& line) { return line.contains(part); }))
       best = part;
   };
   for (std::size_t begin = 0, at = 0; at < text.size();) {

@@ -90,7 +90,7 @@ void add_damage(const PlainRun& run, reports::BugReport& to) {
 
 bool is_small_text(const std::string& bytes) {
   constexpr std::size_t kLargestShown = 32 << 10;
-  return !bytes.empty() && bytes.size() <= kLargestShown && bytes.find('\0') == bytes.npos;
+  return !bytes.empty() && bytes.size() <= kLargestShown && !bytes.contains('\0');
 }
 
 // The texts beside the system file that the programs have read, and the sources of such programs.
@@ -140,7 +140,7 @@ void add_configuration(const System& system, const SystemSecrets& hidden, report
     add_usual_variables(usual);
     const std::vector<std::string> known = environment_of(usual);
     for (const std::string& variable : system.nodes[node - 1].main().environment)
-      if (std::ranges::count(known, variable) == 0 && variable != "TZ=UTC0" &&
+      if (!std::ranges::contains(known, variable) && variable != "TZ=UTC0" &&
           !variable.starts_with("PATH=" + usual.at("PATH")))
         to.variables[name].push_back(variable_without(hidden.values, variable));
   }
@@ -153,8 +153,7 @@ std::string package_of(const std::string& file) try {
   std::error_code none;
   for (fs::path prefix = file; prefix.has_relative_path(); prefix = prefix.parent_path())
     for (const auto& list : fs::directory_iterator(prefix / "conda-meta", none))
-      if (real::text_of_file(list).find('"' + file.substr(prefix.string().size() + 1) + '"') !=
-          file.npos)
+      if (real::text_of_file(list).contains('"' + file.substr(prefix.string().size() + 1) + '"'))
         return list.path().stem();
   const std::string owner = real::run_system_tool({"dpkg-query", "-S", file}, "dpkg");
   return real::run_system_tool(

@@ -161,7 +161,7 @@ LogLines alarms_of(const PlainRun& run) {
 
 bool is_in_failure(const PlainRun& run, const RecordedRun::Try& one) {
   return run.result.violated() &&
-         std::ranges::count(run.result.violated()->requests, one.asked.number) > 0;
+         std::ranges::contains(run.result.violated()->requests, one.asked.number);
 }
 
 }  // namespace quorate::sim::program

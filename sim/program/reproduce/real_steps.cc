@@ -255,7 +255,7 @@ Steps steps_of(const PlainRun& run, const RealPlan& plan) {
         (system.first_data.keys > 0 ? ", write " + system.first_data.words() : "") +
         ", and sync all disks");
   }
-  if (std::ranges::count(run.scenario.faults, FaultKind::upgrade, &FaultEntry::fault) > 0)
+  if (std::ranges::contains(run.scenario.faults, FaultKind::upgrade, &FaultEntry::fault))
     for (Party node = 1; node <= system.nodes.size(); ++node)
       for (const SystemCommand& command : system.nodes[node - 1].upgraded_run)
         steps.push_back("note that after its upgrade " + system.name_of(node) +

@@ -87,7 +87,7 @@ std::vector<const Try*> telling_tries(const PlainRun& run) {
     });
   };
   for (const Try& one : recorded.tries) {
-    const bool is_named = std::ranges::count(named, &one) > 0;
+    const bool is_named = std::ranges::contains(named, &one);
     if (one.turns.empty() && !is_named) continue;
     auto& [last, before_last] = last_two[one.client];
     const auto is_same_read = [&](const Try* before) {

@@ -376,7 +376,7 @@ reports::Script framed(const PlainRun& run, const ScriptSteps& steps) {
   }
   body += '\n' + steps_text(steps);
   script.text = head_of(run, script);
-  if (body.find("\"$here\"") != body.npos)
+  if (body.contains("\"$here\""))
     script.text += "here=" + ShellText::literal(shell.here) +
                    "; here=$(realpath \"${HERE:-$here}\")  # the files that the commands name\n";
   if (steps.awaits_recovery || used.contains("stays")) {
@@ -386,7 +386,7 @@ reports::Script framed(const PlainRun& run, const ScriptSteps& steps) {
                    "}; [[ $WAIT == [1-9]*([0-9]) ]] || "
                    "{ echo 'WAIT: the seconds for a recovery'; exit 2; }\n";
   }
-  if (body.find("$(dots ") != body.npos) body.insert(0, "dots() { printf \"%$1s\" | tr ' ' .; }\n");
+  if (body.contains("$(dots ")) body.insert(0, "dots() { printf \"%$1s\" | tr ' ' .; }\n");
   script.text += filled_in(kBeginning, fillings) + body;
   return script;
 }

@@ -191,7 +191,7 @@ class StepWriter {
   // Whether the failure needs this very answer. The earlier tries of a read have shown nothing.
   bool needs_answer(const Try& one) const {
     return is_judged(one) && !has_no_answer(recorded_, one) &&
-           (one.end == TryEnd::succeeded || std::ranges::count(named_, &one) > 0 ||
+           (one.end == TryEnd::succeeded || std::ranges::contains(named_, &one) ||
             (one.asked.is_write() && is_in_failure(run_, one)));
   }
 
@@ -265,7 +265,7 @@ class StepWriter {
       if (!is_own(call) || !call.what.is_on_file()) continue;
       if (call.result >= 0) last = &call;
       if (call.result == -EIO &&
-          std::ranges::count(recorded_.failed_calls, call.serial, &RecordedCall::serial) == 0)
+          !std::ranges::contains(recorded_.failed_calls, call.serial, &RecordedCall::serial))
         all.push_back({&call, "error=EIO"});
     }
     std::ranges::sort(all, {}, [](const Strike& one) { return one.call->serial; });
@@ -584,7 +584,7 @@ std::string obstacle_to_script(const PlainRun& run) {
   for (const std::string& folder : folders_of_files(run.system))
     if (!host::is_folder(folder))
       return "a script can't make the folder " + folder + " for `files`";
-  if (std::ranges::count(run.scenario.faults, FaultKind::upgrade, &FaultEntry::fault) > 0)
+  if (std::ranges::contains(run.scenario.faults, FaultKind::upgrade, &FaultEntry::fault))
     return "a script can't make an upgrade";
   if (end != nullptr || failed_check_of(run) != nullptr || has_wrong_answer(run) ||
       (is_outage(*run.result.violated()) && !run.recorded.tries.empty()))

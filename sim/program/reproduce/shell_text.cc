@@ -77,10 +77,10 @@ std::string ShellText::pattern(std::string_view text) const {
 std::string ShellText::command(const SystemCommand& command) const {
   std::string line = project_folder_.empty() ? "" : "env -C " + word(project_folder_) + ' ';
   for (const std::string& variable : command.environment)
-    if (std::ranges::count(variables_, variable) == 0 && !serves_simulator(variable) &&
+    if (!std::ranges::contains(variables_, variable) && !serves_simulator(variable) &&
         !variable.starts_with("PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"))
       line += word(variable) + ' ';
-  if (command.words.front().find('=') != std::string::npos) line += "nice -n0 ";  // no variable
+  if (command.words.front().contains('=')) line += "nice -n0 ";  // no variable
   for (const std::string& one : command.words) line += word(one) + ' ';
   line.pop_back();
   return line;

@@ -68,8 +68,8 @@ constexpr std::string_view kMissingUser[] = {"nvalid user",  "bad user name", "g
 constexpr const char* kBeforeUser[] = {"'", "\"", "\xe2\x80\x98", "user ", "user: ", "name "};
 
 bool is_routine_probe(const std::string& subject) {
-  return std::ranges::any_of(
-      kRoutineProbes, [&](std::string_view part) { return subject.find(part) != subject.npos; });
+  return std::ranges::any_of(kRoutineProbes,
+                             [&](std::string_view part) { return subject.contains(part); });
 }
 
 class DifferenceList {

@@ -33,7 +33,7 @@ bool shows_progress(Gaps::Refusal& refusal, const Call& call, long number) {
   if (call.now() >= refusal.at + kTimeToGiveUp) return true;
   if (call.process.status == 0 && call.process.parent != Process::kInit) return true;
   return call.thread.id == refusal.thread && (++refusal.later_calls > kCallsToGiveUp ||
-                                              std::ranges::count(kCallsThatBuildUp, number) > 0);
+                                              std::ranges::contains(kCallsThatBuildUp, number));
 }
 
 // A process that only asks again has made no progress.
@@ -50,7 +50,7 @@ void merge_repeated(std::vector<Gaps::Refusal>& open, const Call& call) {
 }  // namespace
 
 bool Gaps::is_open(const std::string& what) const {
-  return std::ranges::count(open_refusals, what, &Refusal::what) > 0;
+  return std::ranges::contains(open_refusals, what, &Refusal::what);
 }
 
 std::set<std::string> Gaps::refused_calls() const {
@@ -118,7 +118,7 @@ void GapCollector::misses_path(const std::string& path) {
 
 void GapCollector::meets_read_only(const std::string& path) {
   // Python tries to store bytecode beside each module that it imports.
-  if (gaps_.read_only_paths.size() < kMostSubjects && path.find("/__pycache__") == path.npos)
+  if (gaps_.read_only_paths.size() < kMostSubjects && !path.contains("/__pycache__"))
     gaps_.read_only_paths.try_emplace(path.substr(0, path.rfind('/')), path);
 }
 

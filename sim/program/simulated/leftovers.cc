@@ -25,7 +25,7 @@ std::string words_on_leftovers(const Testbed& bed, const Kernel& kernel) {
     if (is_client(party) || disk.project_folder.empty()) continue;
     const std::vector<const InstalledFile*> prepared = bed.blank_disk(party).changed_originals();
     for (const InstalledFile* const file : disk.changed_originals())
-      if (S_ISREG(file->mode) && std::ranges::count(prepared, file) == 0)
+      if (S_ISREG(file->mode) && !std::ranges::contains(prepared, file))
         paths.insert(reading::shown(with_relative_paths(file->host_path(), disk.project_folder),
                                     kLongestName));
   }

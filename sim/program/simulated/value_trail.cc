@@ -72,8 +72,7 @@ void ValueTrail::hear_of(Party client, const Request& request) {
 std::optional<std::uint64_t> ValueTrail::find(std::string_view bytes) const {
   if (text_) return text_->find_in(bytes);
   for (std::size_t at = 0; (at = bytes.find(value_, at)) != bytes.npos; ++at)
-    if (at + value_.size() == bytes.size() ||
-        next_bytes_.find(bytes[at + value_.size()]) == next_bytes_.npos)
+    if (at + value_.size() == bytes.size() || !next_bytes_.contains(bytes[at + value_.size()]))
       return at;
   return {};
 }
@@ -121,7 +120,7 @@ ValueTrail::File ValueTrail::state_at(Node& node, const FileSystem& disk,
 
 std::string ValueTrail::change_of(const File& before, const File& after, const std::string& action,
                                   bool is_power_loss) {
-  const std::string where = action.find(after.path) == std::string::npos ? " in " + after.path : "";
+  const std::string where = !action.contains(after.path) ? " in " + after.path : "";
   switch (after.held) {
     case Held::unsynced: return "the value is there" + where + std::string(kNotSynced);
     case Held::synced: return "the value is durable" + where;
@@ -130,8 +129,7 @@ std::string ValueTrail::change_of(const File& before, const File& after, const s
     case Held::no: break;
   }
   const std::string gone =
-      "the value is gone" +
-      (action.find(before.path) == std::string::npos ? " from " + before.path : "");
+      "the value is gone" + (!action.contains(before.path) ? " from " + before.path : "");
   if (!is_power_loss) return gone;
   if (before.held == Held::synced)
     return before.path + " is gone with the value, as its directory was not synced";

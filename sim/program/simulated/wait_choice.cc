@@ -24,7 +24,7 @@ struct AlikeWaits {
 };
 
 bool has_frame_of(const CodeStack& stack, Origin origin) {
-  return std::ranges::count(stack, origin, endings::origin_of_frame) > 0;
+  return std::ranges::contains(stack, origin, endings::origin_of_frame);
 }
 
 // A deadlock within a package that the user has installed is still a deadlock.

@@ -179,7 +179,7 @@ class NodeWaits {
     const std::string words = "a mutex that thread " + std::to_string(owner);
     if (state != 2) return {};
     if (machine_.threads.contains(owner)) return {words + " holds", true};
-    if (std::ranges::count(call.process.ended_threads, owner, &std::pair<int, Time>::first) > 0)
+    if (std::ranges::contains(call.process.ended_threads, owner, &std::pair<int, Time>::first))
       return {words + " held when it ended", true};
     return {};
   }

@@ -17,7 +17,7 @@ void check_name_of_choice(const std::string& name, const reading::Place& at) {
                              "shared", "cmd",     "entrypoint"};
   if (name.empty() || name.find_first_not_of("abcdefghijklmnopqrstuvwxyz0123456789_") != name.npos)
     at.complain("the name of a setting has only small letters, digits and underscores");
-  if (std::ranges::count(taken, name) > 0)
+  if (std::ranges::contains(taken, name))
     at.complain('{' + name + "} is one of quorate's own placeholders; take another name");
 }
 

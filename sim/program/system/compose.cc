@@ -81,7 +81,7 @@ std::string line_of_words(const std::vector<std::string>& words) {
 bool is_among_images(const std::string& image, std::span<const std::string_view> names) {
   const std::string last = without_folder(image);
   const std::string name = last.substr(0, last.find_first_of(":@."));
-  return std::ranges::count(names, name.substr(0, name.find_last_not_of("0123456789-_") + 1)) > 0;
+  return std::ranges::contains(names, name.substr(0, name.find_last_not_of("0123456789-_") + 1));
 }
 
 bool names_a_store(const std::string& name) {

@@ -25,7 +25,7 @@ std::set<std::string> awaited_services(const JsonObject& services, const std::st
       const std::string condition = text_member(&need, "condition");
       const bool is_plain = condition.empty() || condition == "service_started";
       if (!is_plain && find(services, other) != nullptr) awaited.insert(other);
-      if ((is_plain || follows_all) && std::ranges::count(reached, other) == 0)
+      if ((is_plain || follows_all) && !std::ranges::contains(reached, other))
         reached.push_back(other);
     }
   return awaited;
@@ -39,7 +39,7 @@ bool can_be_one_role(const JsonObject& services, const std::vector<std::string>&
                      restart_policy_of(service));
   };
   const auto is_member = [&](const std::string& name) {
-    return std::ranges::count(members, name) > 0;
+    return std::ranges::contains(members, name);
   };
   for (const std::string& member : members) {
     if (traits_of(member) != traits_of(members.front())) return false;

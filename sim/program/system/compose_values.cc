@@ -130,7 +130,7 @@ class ValueTaker {
     std::vector<std::string> words;
     for (const WrittenWord& word : written) {
       const std::vector<InterpolationPart> parts = parts_of_interpolation(word.text);
-      const bool is_public = std::ranges::count(tracked, word.text, &WrittenWord::text) > 0 ||
+      const bool is_public = std::ranges::contains(tracked, word.text, &WrittenWord::text) ||
                              (path[2] == "healthcheck" && words.empty()) || is_option(word.text) ||
                              std::ranges::all_of(parts, is_bare_variable);
       const std::string text = is_public ? with_placeholders(parts) : copy(word.text);

@@ -112,7 +112,7 @@ bool is_hidden_value(const std::string& name, const std::string& value) {
 
 void add_dotenv_value(const std::string& name, const std::string& value, std::string_view published,
                       Secrets& to) {
-  if (is_hidden_value(name, value) && published.find(value) == published.npos)
+  if (is_hidden_value(name, value) && !published.contains(value))
     to.add_found(name, value);
   else
     to.add_ordinary(name, value);

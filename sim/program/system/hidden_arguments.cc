@@ -22,7 +22,7 @@ bool is_module_name(const std::string& word) {
 // As in `uvicorn inventory.main:app`.
 bool is_in_own_module(const std::string& word, const std::string& value) {
   std::string path = word.substr(0, word.find(':'));
-  if (path.find(value) == path.npos) return false;
+  if (!path.contains(value)) return false;
   std::ranges::replace(path, '.', '/');
   std::error_code none;
   return std::filesystem::exists(path, none) || std::filesystem::exists(path + ".py", none);

@@ -48,7 +48,7 @@ void leave_out(const std::vector<std::string>& names, const Place& at, Offers& o
 }
 
 void leave_out_first_start(const std::vector<std::string>& names, const Place& at, System& system) {
-  if (std::ranges::count(names, kFirstStart) == 0) return;
+  if (!std::ranges::contains(names, kFirstStart)) return;
   if (!system.starts_early) at.complain("first_start needs `warm_up_ms`, the length of that start");
   system.why_always_warm = "`without` disables it";
 }

@@ -58,7 +58,7 @@ std::string Placeholders::filled(std::string_view text, int id, const reading::P
     std::optional<std::string> value;
     if (name.starts_with('\\') &&
         (can_be_escaped(name.substr(1)) || system_.choices.contains(name.substr(1)) ||
-         std::ranges::count(late, name.substr(1)) > 0))
+         std::ranges::contains(late, name.substr(1))))
       value = '{' + std::string(name.substr(1)) + '}';
     else if (name.starts_with("secret:") &&
              system_.secrets.contains(name.substr(7, name.ends_with(kSpreadMark)
@@ -101,7 +101,7 @@ std::vector<std::string> Placeholders::completed_words(const std::vector<std::st
 std::optional<std::string> Placeholders::value_of(std::string_view name, int id,
                                                   const reading::Place& at) {
   const Role& own = role_of(system_.roles, NodeId(id));
-  if (name == "here" || std::ranges::count(late, name) > 0) return mark_of(name);
+  if (name == "here" || std::ranges::contains(late, name)) return mark_of(name);
   if (system_.choices.contains(name)) return system_.chosen.at(*used_choices.emplace(name).first);
   if (name == "id") return std::to_string(own.number_of(NodeId(id)));
   if (name == "server" && servers.contains(id)) return servers.at(id);
@@ -195,7 +195,7 @@ std::optional<std::string> Placeholders::list_of(std::string_view name, int id,
   if (role == nullptr && kind == "each" && system_.has_roles) {
     const std::string_view first = rest.substr(1, rest.find(':', 1) - 1);
     const std::string meant = machines_like(first);
-    if (std::ranges::count(system_.roles, meant, &Role::name) > 0 &&
+    if (std::ranges::contains(system_.roles, meant, &Role::name) &&
         !rest.substr(1 + first.size()).starts_with("://"))
       near_misses.insert(in_braces(name) + " names no role, so " + reading::in_quotes(first) +
                          " is a part of its text; did you mean " +
@@ -226,7 +226,7 @@ std::string filled_late(std::string text, std::string_view name, std::string_vie
 SystemCommand filled_late(SystemCommand command, std::string_view name, std::string_view value) {
   for (auto* const texts : {&command.words, &command.environment})
     for (std::string& text : *texts) {
-      if (name == "id" && text.find(mark_of(name)) != text.npos) command.is_unique = true;
+      if (name == "id" && text.contains(mark_of(name))) command.is_unique = true;
       text = filled_late(text, name, value);
     }
   return command;

@@ -88,7 +88,7 @@ const Words& ProgramFormat::keys_read() {
 }
 
 bool ProgramFormat::reads(std::string_view key) const {
-  return std::ranges::count(keys_read(), key) > 0 && why_ignored(key).empty();
+  return std::ranges::contains(keys_read(), key) && why_ignored(key).empty();
 }
 
 // Empty if the key has an effect, or is refused.
@@ -262,7 +262,7 @@ void ProgramFormat::check_keys(const Scenario& scenario, const std::string& file
   for (const RandomFault& fault : scenario.random_faults.faults) {
     const Place damage = at.key("random_faults").key("damage_disk");
     if (fault.among_last != Range()) damage.key("among_last").report(kHasNoRecords);
-    if (std::ranges::count(fault.how, Damage::last_record) > 0)
+    if (std::ranges::contains(fault.how, Damage::last_record))
       damage.key("how").report(kHasNoRecords);
   }
   const JsonObject written = write_object(scenario, keys());
@@ -272,14 +272,13 @@ void ProgramFormat::check_keys(const Scenario& scenario, const std::string& file
     for (const auto& [name, value] : *object->object()) {
       const std::string key = std::string(part).append(".").append(name);
       const std::string why = why_ignored(key, scenario);
-      if (why.empty() && std::ranges::count(keys_read(), key) == 0)
+      if (why.empty() && !std::ranges::contains(keys_read(), key))
         at.key(part).key(name).report("this is not simulated for programs");
       if (!why.empty() && json_line(value) != "0") warn_of(file, key, why);
     }
   }
-  if (std::ranges::count(scenario.faults, FaultKind::wake_up, &FaultEntry::fault) > 0 ||
-      std::ranges::count(scenario.random_faults.faults, FaultKind::wake_up, &RandomFault::fault) >
-          0)
+  if (std::ranges::contains(scenario.faults, FaultKind::wake_up, &FaultEntry::fault) ||
+      std::ranges::contains(scenario.random_faults.faults, FaultKind::wake_up, &RandomFault::fault))
     warn_of(file, "the fault wake_up", "it is not simulated for programs");
 }
 

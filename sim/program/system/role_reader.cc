@@ -223,7 +223,7 @@ class RoleReader {
       const auto has_own = [&](const Role& role) {
         return static_cast<bool>(file_["roles"][role.name][key.key]);
       };
-      if (file_[key.key] && std::ranges::count(never_replaced, key.key) == 0 &&
+      if (file_[key.key] && !std::ranges::contains(never_replaced, key.key) &&
           std::ranges::all_of(system_.roles, has_own))
         file_[key.key].at.complain("this has no effect: every role has its own");
     }

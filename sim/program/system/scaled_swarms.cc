@@ -47,7 +47,7 @@ class Scaler {
     if (word == "network.lost_percent" || word == "network.late_percent" ||
         word == "network.twice_percent")
       return format_.reads(word) && system_.sizes.max > 1 && system_.answers_within_ms == 0;
-    if (word.find('.') != std::string_view::npos) return format_.reads(word);
+    if (word.contains('.')) return format_.reads(word);
     if (word == "survives_minority")
       return system_.has_roles ? system_.may_lose_nodes()
                                : system_.survives_minority && system_.sizes.max > 2;

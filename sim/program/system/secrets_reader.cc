@@ -50,8 +50,8 @@ class SecretsReader {
     const std::string path = source.substr(0, mark), wanted = source.substr(mark + 1);
     const bool is_expression = mark != source.npos && wanted.starts_with('$');
     const bool is_whole = mark == source.npos || host::is_file(folder_ / source) ||
-                          (!is_expression && wanted.find('/') != wanted.npos);
-    const bool is_of_service = path.find(',') != path.npos && !host::is_file(folder_ / path);
+                          (!is_expression && wanted.contains('/'));
+    const bool is_of_service = path.contains(',') && !host::is_file(folder_ / path);
     std::string& value = to_.secrets[name];
     if (is_whole)
       value = read_whole_file(source, key);
@@ -63,7 +63,7 @@ class SecretsReader {
     const bool is_switch = value.size() < kLongValueBytes && is_well_known(value);
     if (is_whole || (!is_expression && !is_of_service && !is_switch))
       to_.all_secrets.values.add(name, value);
-    else if (value.size() < kLongValueBytes && !is_switch && published_.find(value) == value.npos &&
+    else if (value.size() < kLongValueBytes && !is_switch && !published_.contains(value) &&
              (!is_expression || shell_values_.contains(value)))
       to_.all_secrets.values.add_found(name, value);
     else
@@ -89,7 +89,7 @@ class SecretsReader {
     const Dotenv dotenv =
         parse_dotenv(reading::text_from_bytes(host::contents_of(file), file), dialect, outside);
     for (const auto& [number, line] : dotenv.unreadable)
-      if (line.find(needed) != line.npos)
+      if (line.contains(needed))
         refuse_variables(key, path + ", line " + std::to_string(number) +
                                   " can't be read; write NAME=VALUE or a # comment" +
                                   (dialect == DotenvDialect::compose

@@ -38,7 +38,7 @@ ScannedLine scan_shell_line(const std::string& line) {
     const std::string_view special = quote == 0     ? "\n!#$&()*;<>?[\\`{|~"
                                      : quote == '"' ? "$\\`"
                                                     : "";
-    if (special.find(one) != special.npos) scanned.is_plain = false;
+    if (special.contains(one)) scanned.is_plain = false;
     if (one == '\\' && quote != '\'' && at + 1 < line.size())
       scanned.script += line[++at];
     else if (quote == 0 ? one == '"' || one == '\'' : one == quote)
@@ -51,7 +51,7 @@ bool is_shell_builtin(const std::string& word) {
   static const reading::Words kBuiltins{
       ".",    ":",    "builtin", "cd",     "command", "eval", "exec",   "exit",  "export", "hash",
       "kill", "read", "set",     "source", "time",    "type", "ulimit", "umask", "wait"};
-  return std::ranges::count(kBuiltins, word) > 0;
+  return std::ranges::contains(kBuiltins, word);
 }
 
 // Returns nothing if only a shell can start the program.
@@ -61,7 +61,7 @@ std::optional<SystemCommand> direct_command(const Terminal& terminal,
   words = without_assignments(std::move(words), variables);
   const std::string name = words.front();
   if (is_shell_builtin(name)) return {};
-  const bool is_bare = name.find('/') == name.npos;
+  const bool is_bare = !name.contains('/');
   const std::string path = is_bare ? program_on(variables.at("PATH"), name)
                                    : (std::filesystem::path(terminal.folder) / name).string();
   const bool is_there = host::is_executable(path);

@@ -32,7 +32,7 @@ std::string System::own_name_of(Party machine) const {
 
 bool RoleSettings::is_ok_exit(int status) const {
   if (!ok_exits) return status == 0;
-  return WIFEXITED(status) && std::ranges::count(*ok_exits, WEXITSTATUS(status)) > 0;
+  return WIFEXITED(status) && std::ranges::contains(*ok_exits, WEXITSTATUS(status));
 }
 
 TextsByName System::files_of(Party machine) const {

@@ -137,7 +137,7 @@ class SystemReader {
         project.hidden.insert(path);
       }
     for (const std::string& name : hide.texts())
-      if (name.find("{id}") != name.npos)
+      if (name.contains("{id}"))
         system_.warnings.insert("`hide` has no placeholders, so " + in_quotes(name) +
                                 " hides nothing; write * for {id}");
     add_with_linked_folders(project.folder, system_.folders);
@@ -186,7 +186,7 @@ class SystemReader {
       for (const std::string& volume : node.container->volumes) paths += volume;
       for (const auto& [target, source] : node.container->mounts) paths += target;
       for (const auto& [name, values] : system_.choices)
-        if (paths.find('{' + name + '}') != paths.npos)
+        if (paths.contains('{' + name + '}'))
           at_.key("choose").key(name).complain(
               "a setting can't be in `workdir`, `volumes` or `mounts`");
     }
@@ -242,7 +242,7 @@ class SystemReader {
     known.emplace_back(reports::kAllWarnings);
     system_.allowed_warnings = file_["allow"].texts();
     for (const std::string& name : system_.allowed_warnings)
-      if (std::ranges::count(known, name) == 0)
+      if (!std::ranges::contains(known, name))
         at_.key("allow").complain("there is no warning " + in_quotes(name) +
                                   did_you_mean_one_of(name, known));
   }
@@ -264,7 +264,7 @@ class SystemReader {
   SystemCommand command_of(const std::string& line, int id, const Place& at,
                            const TextsByName& variables) {
     const TextsByName& files = system_.nodes[id - 1].files;
-    if (!placeholders_.has_shared_folder && line.find("{shared}") != line.npos)
+    if (!placeholders_.has_shared_folder && line.contains("{shared}"))
       system_.warnings.insert(
           "only `test` and `finally` have {shared}; elsewhere it stays as it is");
     if (placeholders_.container != nullptr)
@@ -307,7 +307,7 @@ class SystemReader {
     for (std::string word; words >> word;) {
       if (system_.project->hidden.contains(word)) continue;
       const fs::path file = fs::path(terminal.folder) / word;
-      if (word.find('/') != word.npos && host::is_file(file))
+      if (word.contains('/') && host::is_file(file))
         add_folders_of(file, system_.folders);
       else
         hint_at_hidden_files(word);
@@ -348,7 +348,7 @@ class SystemReader {
   static std::vector<std::string> lines_of(const Given& commands) {
     const Place& at = commands.at;
     const std::vector<std::string> lines = commands.texts();
-    if (lines.size() > 1 && lines.front().find(' ') == std::string::npos)
+    if (lines.size() > 1 && !lines.front().contains(' '))
       for (const std::string& line : lines)
         if (line.starts_with('-') || line.starts_with("{a") || line == "{id}" || line == "{node}")
           at.complain("a list is several commands, and " + in_quotes(line) +
@@ -557,7 +557,7 @@ class SystemReader {
     auto& [statuses, value_path] = system_.client.emplace<System::HttpClient>();
     read_object(client, at, http_client_keys(), shape_of(http_client_keys()), "", statuses);
     for (const std::int64_t status : statuses.refused)
-      if (std::ranges::count(statuses.confirmed, status) > 0)
+      if (std::ranges::contains(statuses.confirmed, status))
         at.key("refused").complain(std::to_string(status) + R"( is also in "confirmed")");
     for (const auto& [key, pattern] : {std::pair{"confirmed_body", statuses.confirmed_body},
                                        {"missing_body", statuses.missing_body}})
@@ -595,8 +595,7 @@ class SystemReader {
       at.complain(R"(with the key "server", this command must have {server})");
     names_addresses_ = names_addresses_ || has("node");
     system_.client = System::ClientProgram{command, has("node") || has_servers};
-    if (!has_servers &&
-        (line.find("{server}") != line.npos || (has("node") && line.find("{id}") != line.npos)))
+    if (!has_servers && (line.contains("{server}") || (has("node") && line.contains("{id}"))))
       system_.hints.insert(
           R"(To aim a client at each node's own port, add a key such as "server": )"
           R"("127.0.0.1:700{id}", and put {server} into the client's command.)");
@@ -610,7 +609,7 @@ class SystemReader {
     const std::string client = text("client");
     refuse_tls(client, at);
     if (!client.starts_with("resp://")) {
-      if (client.substr(0, client.find(' ')).find("://") != client.npos)
+      if (client.substr(0, client.find(' ')).contains("://"))
         at.complain(R"(built in are resp:// and, for HTTP, {"write": "PUT URL {value}", "read": )"
                     R"("GET URL"}; other protocols need a client program)");
       return read_client_program(client, at);

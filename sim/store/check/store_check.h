@@ -37,7 +37,7 @@ class Diagnostic : public Guarantee {
   const Node* running_on(NodeId node) const { return running_node(world(), node); }
   // Returns whether the node's current or last turn has a fact of this kind.
   bool has_decided(NodeId node, FactKind kind) const {
-    return std::ranges::count(evidence().servers->decided(world(), node), kind, &Fact::kind) > 0;
+    return std::ranges::contains(evidence().servers->decided(world(), node), kind, &Fact::kind);
   }
 };
 

@@ -27,7 +27,7 @@ void remove_positionals(Arguments& words, StringList valued) {
 std::size_t first_positional(const Arguments& words, StringList valued) {
   std::size_t at = 1;
   while (at < words.size() && words[at].starts_with('-'))
-    at += std::ranges::count(valued, words[at]) > 0 ? 2 : 1;
+    at += std::ranges::contains(valued, words[at]) ? 2 : 1;
   return std::min(at, words.size());
 }
 

@@ -40,7 +40,7 @@ class GoLog {
       if (word == "PAUSE") all_.erase(name);
     } else if (dashes == "---" && all_.contains(name) && all_[name].state == running) {
       all_[name].state = word == "PASS:" ? passed : word == "SKIP:" ? skipped : failed;
-    } else if (all_.contains(current_) && line.find(".go:") != line.npos) {
+    } else if (all_.contains(current_) && line.contains(".go:")) {
       all_[current_].skip_reason = between(line.substr(line.find(".go:")), ": ");
     }
   }

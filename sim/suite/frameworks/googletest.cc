@@ -68,7 +68,7 @@ class GoogleTests final : public Framework {
   }
 
   bool only_lists(const Arguments& words) const override {
-    return std::ranges::count(words, "--gtest_list_tests") > 0;
+    return std::ranges::contains(words, "--gtest_list_tests");
   }
 
  private:

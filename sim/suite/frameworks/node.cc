@@ -50,7 +50,7 @@ class NodeTests final : public Framework {
   NodeTests() : Framework({.was_one_test = true, .usage_exit_codes = {kBadOptionExitCode}}) {}
 
   std::vector<ListedTest> list(Launch launch, const Lister& run) const override {
-    const bool names_files = std::ranges::count(launch.words, "--test") > 0;
+    const bool names_files = std::ranges::contains(launch.words, "--test");
     std::vector<ListedTest> listed = list_by_running(launch, run);
     for (ListedTest& test : listed)
       if (const std::string file = test.name.substr(0, test.name.find("::"));

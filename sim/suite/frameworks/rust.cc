@@ -39,7 +39,7 @@ class RustTests final : public Framework {
     Arguments& words = launch.words;
     remove_positionals(words, {"--skip", "--test-threads", "--logfile", "--shuffle-seed", "-Z"});
     for (const char* const flag : {"--exact", "--nocapture"})
-      if (std::ranges::count(words, flag) == 0) words.emplace_back(flag);
+      if (!std::ranges::contains(words, flag)) words.emplace_back(flag);
     words.push_back(test.name);
   }
 
@@ -75,7 +75,7 @@ class RustTests final : public Framework {
   }
 
   bool only_lists(const Arguments& words) const override {
-    return std::ranges::count(words, "--list") > 0;
+    return std::ranges::contains(words, "--list");
   }
 
  private:

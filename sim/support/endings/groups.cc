@@ -114,7 +114,7 @@ std::vector<std::string> own_functions(const Frames& frames) {
   constexpr std::size_t kMostFunctions = 6;  // enough to recognise a stack after its tail calls
   std::vector<std::string> functions;
   for (const Frame& frame : own_frames(frames))
-    if (functions.size() < kMostFunctions && std::ranges::count(functions, frame.function) == 0)
+    if (functions.size() < kMostFunctions && !std::ranges::contains(functions, frame.function))
       functions.push_back(frame.function);
   return functions;
 }

@@ -104,7 +104,7 @@ LastWords last_words(const Output& output, Termination end, Speaker speaker) {
     if (cause.kind == Cause::Kind::failed_check) summary = cause.summary;
   // A framework that has summed up its tests has caught their panics and exceptions.
   std::erase_if(crashes, [&](const Cause& cause) {
-    const bool is_check = std::ranges::count(words.failed_checks, cause.line, &Cause::line) > 0;
+    const bool is_check = std::ranges::contains(words.failed_checks, cause.line, &Cause::line);
     return cause.kind == Cause::Kind::failed_check ||
            (summary > cause.line && (is_check || cause.certainty != Certainty::certain));
   });

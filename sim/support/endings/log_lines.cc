@@ -42,7 +42,7 @@ std::vector<LogWord> log_words(std::string_view line) {
 }
 
 bool is_one_of(const LogWord& word, StringList marks) {
-  return std::ranges::count(marks, word.text) > 0;
+  return std::ranges::contains(marks, word.text);
 }
 
 LogLevel log_level(std::string_view line, const std::vector<LogWord>& words) {

@@ -45,7 +45,7 @@ class SymbolText {
     const std::string_view digits = take_until('_');
     std::uint64_t number = 0;
     for (const char digit : digits) {
-      if (kDigits.find(digit) == kDigits.npos) throw Damaged();
+      if (!kDigits.contains(digit)) throw Damaged();
       number = number * kDigits.size() + kDigits.find(digit);
     }
     return digits.empty() ? 0 : number + 1;
@@ -247,7 +247,7 @@ std::optional<std::string> rust_name_of(std::string_view symbol) try {
 }
 
 std::string without_rust_escapes(std::string_view text) {
-  if (text.find('$') == text.npos) return std::string(text);
+  if (!text.contains('$')) return std::string(text);
   std::string plain;
   while (!text.empty()) {
     // A part that would begin with an escape has a _ before it.

@@ -61,7 +61,7 @@ Names words_with_values(const std::string& pattern, const std::string& other, bo
 
 // Returns whether `word` is `saved`, with some text for each kAnyValue.
 bool may_be_word(const std::string& saved, const std::string& word) {
-  if (saved.find(kAnyValue) == saved.npos) return saved == word;
+  if (!saved.contains(kAnyValue)) return saved == word;
   const std::string before = saved.substr(0, saved.find(kAnyValue)),
                     after = saved.substr(saved.rfind(kAnyValue) + 1);
   // If the value is an absolute folder, without_numbers() leaves only the file's name.

@@ -14,7 +14,7 @@ constexpr std::string_view kBlanks = " \t\n\r";
 constexpr std::string_view kWordlike =
     "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+-._$";
 
-bool is_one_of(char c, std::string_view all) { return all.find(c) != std::string_view::npos; }
+bool is_one_of(char c, std::string_view all) { return all.contains(c); }
 bool ends_in_digit(std::string_view word) { return is_one_of(word.back(), "0123456789"); }
 bool is_literal(std::string_view word) {
   return word == "true" || word == "false" || word == "null";

@@ -60,7 +60,7 @@ struct LinePattern::Compiled {
 };
 
 LinePattern::LinePattern(const std::string& pattern, const std::string& written) {
-  if (pattern.find('\b') != pattern.npos)
+  if (pattern.contains('\b'))
     problem_ = R"(it has a backspace; in JSON the end of a word is "\\b")";
   if (pattern.empty() || !problem_.empty()) return;
   int error = 0;

@@ -32,7 +32,7 @@ class LineFinder {
   // Skips the token, and returns its line.
   std::size_t next_token() {
     constexpr std::string_view kBetween = " \t\r\n,:]}";
-    for (; kBetween.find(rest_.front()) != kBetween.npos; rest_.remove_prefix(1))
+    for (; kBetween.contains(rest_.front()); rest_.remove_prefix(1))
       if (rest_.front() == '\n') ++line_;
     std::size_t size = 1;
     if (rest_.front() == '"') {

@@ -17,7 +17,7 @@ constexpr std::size_t kMostLabelled = 4000;  // bytes
 
 bool is_printable(char c) { return c >= ' ' && c <= '~'; }
 bool is_among(std::string_view word, const sim::reading::Words& words) {
-  return std::ranges::count(words, word) > 0;
+  return std::ranges::contains(words, word);
 }
 void add_word(std::string& to, std::string_view word) {
   to.append(to.empty() || word.empty() ? "" : " ").append(word);
@@ -41,7 +41,7 @@ std::string json_label(std::string_view text, const sim::reading::Words& left_ou
   std::string_view key;
   while (!text.empty()) {
     const bool is_string = text.front() == '"';
-    if (!is_string && std::string_view("{}[],: \t\r\n").find(text.front()) != text.npos) {
+    if (!is_string && std::string_view("{}[],: \t\r\n").contains(text.front())) {
       if (text.front() == '{' && !key.empty())
         add_word(rest, std::string(std::exchange(key, {})) + ':');
       text.remove_prefix(1);
@@ -181,7 +181,7 @@ bool is_part_of_date(std::string_view word) {
   constexpr std::string_view kNames =
       " Jan Feb Mar Apr May Jun Jul Aug Sep Oct Nov Dec Mon Tue Wed Thu Fri Sat Sun ";
   if (word.starts_with('[')) word.remove_prefix(1);
-  return word.size() == 3 && kNames.find(' ' + std::string(word) + ' ') != kNames.npos;
+  return word.size() == 3 && kNames.contains(' ' + std::string(word) + ' ');
 }
 
 }  // namespace quorate::reports

@@ -13,9 +13,7 @@ constexpr std::size_t kShortestFragment = 6;
 
 std::string placeholder_of(const std::string& name) { return "{secret:" + name + '}'; }
 
-bool is_quote_or_blank(char one) {
-  return std::string_view(" \t\r\n'\"\\").find(one) != std::string_view::npos;
-}
+bool is_quote_or_blank(char one) { return std::string_view(" \t\r\n'\"\\").contains(one); }
 
 // Test frameworks put such a mark where they have shortened a value: "..." or "[53 chars]".
 bool starts_with_cut(std::string_view text) {
@@ -58,7 +56,7 @@ std::size_t length_of_rest(std::string_view text, std::string_view secret) {
 std::size_t length_of_fragment(std::string_view text, std::string_view secret, bool may_cut_start,
                                bool may_cut_end) {
   const auto is_piece = [&](std::string_view piece) {
-    return may_cut_start ? secret.find(piece) != secret.npos : secret.starts_with(piece);
+    return may_cut_start ? secret.contains(piece) : secret.starts_with(piece);
   };
   std::size_t length = kShortestFragment;
   while (length <= text.size() && is_piece(text.substr(0, length))) ++length;
@@ -103,7 +101,7 @@ bool is_well_known(std::string_view value) {
       "true",     "false",    "yes",   "no",       "on",      "off",   "none",  "null",
       "enabled",  "disabled", "admin", "changeme", "example", "guest", "mysql", "pass",
       "password", "postgres", "redis", "root",     "secret",  "test",  "user"};
-  return std::ranges::count(kWords, ascii_lower(value)) > 0;
+  return std::ranges::contains(kWords, ascii_lower(value));
 }
 
 bool reveals(std::string_view text, std::string_view hidden) {

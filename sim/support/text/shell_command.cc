@@ -55,7 +55,7 @@ std::string printable_shell_word(const std::string& word) {
 }
 
 void set_typed_program(const std::string& first_word) {
-  const bool is_on_path = first_word.find('/') == std::string::npos;
+  const bool is_on_path = !first_word.contains('/');
   typed_program() = is_on_path ? kOwnProgram : first_word;
 }
 

@@ -5,7 +5,7 @@
 namespace quorate::sim {
 
 bool contains_any(std::string_view text, StringList parts) {
-  return std::ranges::any_of(parts, [&](auto part) { return text.find(part) != text.npos; });
+  return std::ranges::any_of(parts, [&](auto part) { return text.contains(part); });
 }
 
 bool starts_with_any(std::string_view text, StringList prefixes) {
@@ -63,7 +63,7 @@ std::string join(const std::vector<std::string>& parts, std::string_view separat
 std::string with_backslashes(std::string_view text, std::string_view special) {
   std::string escaped;
   for (const char c : text) {
-    if (special.find(c) != special.npos) escaped += '\\';
+    if (special.contains(c)) escaped += '\\';
     escaped += c;
   }
   return escaped;

@@ -49,7 +49,7 @@ std::vector<Region> writable_regions(std::uintptr_t callers) {
     const int fields = std::sscanf(line.c_str(), "%" SCNxPTR "-%" SCNxPTR " %4s", &region.begin,
                                    &region.end, mode.data());
     if (fields != 3 || mode[1] != 'w' || mode[3] != 'p') continue;
-    region.has_file = line.find('/') != std::string::npos;
+    region.has_file = line.contains('/');
     if (region.begin <= callers && callers < region.end) {
       has_stack = line.ends_with("[stack]");
       region.begin = callers;

@@ -68,7 +68,7 @@ void add_record(std::uint64_t item, std::string_view answer, std::string_view ou
 bool may_be_from_outside(int signal) {
   constexpr std::array kSignals{SIGKILL, SIGTERM, SIGHUP,  SIGINT,
                                 SIGQUIT, SIGUSR1, SIGUSR2, SIGXCPU};
-  return std::ranges::count(kSignals, signal) > 0;
+  return std::ranges::contains(kSignals, signal);
 }
 
 void flush_output() {
