@@ -43,7 +43,7 @@ std::string broken_by(const std::function<std::string(std::span<const Node* cons
 template <class Node, class... Functions>
 std::string breakpoints_at(const Node& node, Functions Node::*... functions) {
   const std::uintptr_t* table = nullptr;
-  std::memcpy(&table, static_cast<const void*>(&node), sizeof table);
+  std::memcpy(static_cast<void*>(&table), static_cast<const void*>(&node), sizeof table);
   const auto breakpoint = [table](auto function) {
     std::size_t offset = 0;
     std::memcpy(&offset, &function, sizeof offset);

@@ -348,7 +348,7 @@ reports::ShellCommand command_of_tests(const sim::NodeKind& kind) {
   if (const auto option = std::ranges::find(words, "--variables"); option != words.end())
     words.erase(option, option + 2);
   if (const auto option = std::ranges::find(words, "--in"); option != words.end()) {
-    const std::string folder = option[1];
+    const std::string folder = std::move(option[1]);
     words.erase(option, option + 2);
     words.insert(words.begin(), {"env", "-C", folder});
   }

@@ -18,7 +18,7 @@ std::string log_of(const std::function<void()>& work) {
   ::dup2(before, STDERR_FILENO);
   ::close(before);
   std::string text(1 << 16, '\0');
-  std::rewind(file);
+  REQUIRE(std::fseek(file, 0, SEEK_SET) == 0);
   text.resize(std::fread(text.data(), 1, text.size(), file));
   std::fclose(file);
   return text;
