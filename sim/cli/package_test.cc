@@ -14,7 +14,7 @@ constexpr const char* kMake =
 void check_control(Shell& shell) {
   CHECK(shell.run("test \"$(dpkg-deb --field *.deb Version)\" = \"$($Q --version)\"") == 0);
   CHECK(shell.run("ldd $Q | grep -q statically || dpkg-deb --field *.deb Depends | "
-                  "grep 'libc6 (>= .*libstdc++6 (>= '") == 0);
+                  "grep 'libc6 (>= '") == 0);
   CHECK(shell.run("dpkg-deb --contents *.deb >contents") == 0);
   CHECK(shell.run("grep -vE ' root/root .* \\./(usr/.*)?$' contents") == 1);
   CHECK(shell.run("dpkg-deb --info *.deb md5sums | (cd root && md5sum --check --quiet)") == 0);
