@@ -75,7 +75,7 @@ NamedSides sides_of(const FaultEntry& entry, const Topology& topology, NodeSet c
 
 Range draw_call_time(Range range, const Choice& choice) {
   const auto doublings = std::bit_width(static_cast<std::uint64_t>(range.max / range.min));
-  range.min <<= choice.below(doublings, Purpose::plan_call_time, 0, 0);
+  range.min <<= choice.below(static_cast<unsigned>(doublings), Purpose::plan_call_time, 0, 0);
   range.max = std::min(range.max, 2 * range.min - 1);
   const std::int64_t us = choice.in(range, Purpose::plan_call_time, 0, 1);
   return {us, us};

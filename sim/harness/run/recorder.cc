@@ -71,7 +71,8 @@ Duration time_in_force(const PlannedFault& fault, Time now) {
 NodeSet affected_by(const PlannedFault& fault, const World& world) {
   if (fault.sides) return fault.sides->one | fault.restarted;
   if (!fault.named_sides.empty())
-    return fault.named_sides.nodes() & ~std::ranges::max(fault.named_sides.all(), {}, count_of);
+    return fault.named_sides.nodes() &
+           ~NodeSet{std::ranges::max(fault.named_sides.all(), {}, count_of)};
   if (fault.client != 0 || row_of(fault.kind).has_moving_sides) return 0;
   const NodeSet named = named_by(fault) | fault.companions;
   if (fault.kind == FaultKind::power_cut) return named | peers_in(world, fault);

@@ -32,7 +32,8 @@ std::size_t length_of_placeholder(std::string_view text) {
   const auto is_in_name = [](unsigned char c) { return std::isalnum(c) != 0 || c == '_'; };
   if (text.starts_with("{secret:")) return text.find('}') + 1;
   if (!text.starts_with('$')) return 0;
-  const std::size_t length = std::ranges::find_if_not(text.substr(1), is_in_name) - text.begin();
+  const auto length =
+      static_cast<std::size_t>(std::ranges::find_if_not(text.substr(1), is_in_name) - text.begin());
   return length > 1 ? length : 0;
 }
 
