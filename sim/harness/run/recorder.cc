@@ -36,7 +36,7 @@ std::string words_of_request(ByteSpan bytes) {
   if (scan_request(bytes, arguments).status != RespStatus::whole) return "?";
   std::string text;
   for (const std::string_view argument : arguments) {
-    const char* const quote = !argument.contains(' ') ? "" : "\"";
+    const char* const quote = argument.contains(' ') ? "\"" : "";
     text += (text.empty() ? "" : " ") + (quote + std::string(argument)) + quote;
   }
   return text;

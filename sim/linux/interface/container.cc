@@ -46,8 +46,8 @@ std::string why_not_in(const Container& container, const std::string& name,
   if (name.starts_with(kHereFolder))
     return "there is no executable file " + shown(real_path_in(container, name), 200);
   if (name.starts_with('/')) return problem;
-  const std::string where = !name.contains('/') ? " on its PATH, " + shown(path, 200)
-                                                : " in " + shown(container.folder, 200);
+  const std::string where = name.contains('/') ? " in " + shown(container.folder, 200)
+                                               : " on its PATH, " + shown(path, 200);
   return problem + where +
          (host::is_file(fs::path(container.here) / name)
               ? "; the one beside the system file is {here}/" +
@@ -82,7 +82,7 @@ SystemCommand find_command(const Container& container, const std::vector<std::st
   add_usual_variables(variables);
   command.environment = environment_of(variables);
   const std::string& name = command.words.front();
-  std::istringstream folders(!name.contains('/') ? variables.at("PATH") : ".");
+  std::istringstream folders(name.contains('/') ? "." : variables.at("PATH"));
   for (std::string folder; std::getline(folders, folder, ':');) {
     command.path = (fs::path(container.folder) / folder / name).lexically_normal();
     if (!is_program_in(container, files, command.path)) continue;

@@ -161,7 +161,7 @@ ProgramHints hints_on_program(std::vector<std::string> words) {
   words = without_assignments(std::move(words), variables);
   const std::string& name = words.front();
   ProgramHints hints;
-  const ProgramOnPath found = find_on(!name.contains('/') ? users_path() : "", name);
+  const ProgramOnPath found = find_on(name.contains('/') ? "" : users_path(), name);
   if (!found.skipped_shim.empty())
     hints.on_version = shown(name, 200) + " is " + found.path + " here, since " +
                        found.skipped_shim +

@@ -120,7 +120,7 @@ ValueTrail::File ValueTrail::state_at(Node& node, const FileSystem& disk,
 
 std::string ValueTrail::change_of(const File& before, const File& after, const std::string& action,
                                   bool is_power_loss) {
-  const std::string where = !action.contains(after.path) ? " in " + after.path : "";
+  const std::string where = action.contains(after.path) ? "" : " in " + after.path;
   switch (after.held) {
     case Held::unsynced: return "the value is there" + where + std::string(kNotSynced);
     case Held::synced: return "the value is durable" + where;
@@ -129,7 +129,7 @@ std::string ValueTrail::change_of(const File& before, const File& after, const s
     case Held::no: break;
   }
   const std::string gone =
-      "the value is gone" + (!action.contains(before.path) ? " from " + before.path : "");
+      "the value is gone" + (action.contains(before.path) ? "" : " from " + before.path);
   if (!is_power_loss) return gone;
   if (before.held == Held::synced)
     return before.path + " is gone with the value, as its directory was not synced";

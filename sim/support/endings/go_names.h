@@ -14,7 +14,7 @@ inline bool is_own_go(std::string_view function) {
       "path plugin reflect regexp runtime slices sort strconv strings sync syscall testing text "
       "time type unicode unique vendor weak ";
   const std::string_view path = function.substr(0, function.find_first_of("[(:"));
-  const std::size_t end = path.find(!path.contains('/') ? '.' : '/');
+  const std::size_t end = path.find(path.contains('/') ? '/' : '.');
   return end != path.npos && !path.starts_with("type.") &&
          !kStandard.contains(' ' + std::string(path.substr(0, end)) + ' ');
 }
