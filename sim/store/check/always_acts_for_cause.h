@@ -3,7 +3,7 @@
 //
 // S22: A node stops only after an I/O error, or if it has no disk space for the records with which
 // it must begin a generation at its start. It syncs only if something is not yet durable, and its
-// start does not disrupt an elected leader.
+// start does not disrupt an elected leader unless its log was corrupted.
 #pragma once
 
 #include <utility>

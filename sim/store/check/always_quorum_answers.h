@@ -3,9 +3,9 @@
 //
 // S10: A write succeeds if the acks of a quorum reach the leader in time and the leader's own copy
 // is durable. Other followers that are slow or permanently down do not delay it. An ack no longer
-// counts once the follower's copy has been damaged (F12). An elected leader commits a record of its
-// own generation as soon as the followers that have acknowledged it are a majority of all nodes,
-// even if its own disk hangs.
+// counts once the follower's copy has been damaged (F12), or the leader has begun another
+// generation (S27). An elected leader commits a record of its own generation as soon as the
+// followers that have acknowledged it are a majority of all nodes, even if its own disk hangs.
 #pragma once
 
 #include <algorithm>

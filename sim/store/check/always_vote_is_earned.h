@@ -2,7 +2,7 @@
 // elections happen while a node repairs its damaged log, so the node is put through a MockElection
 // at each stage of the repair.
 //
-// S26: A node that has lost records neither votes nor becomes a candidate, not even in a pre-vote.
+// S26: A node whose loss is certain neither votes nor becomes a candidate, not even in a pre-vote.
 // A vote reports all records that the voter has acknowledged. Under `most_up_to_date`, a node never
 // votes for a candidate whose log is older than its own.
 #pragma once
