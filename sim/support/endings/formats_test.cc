@@ -94,8 +94,10 @@ TEST_CASE("formats: the last lines of a framework's report show that it has fail
     CHECK_MESSAGE(has_failure(Output({line})), line);
   for (const std::string line :
        {"FAILED to connect, try 1", "3 failed writes in 20 ms", "FAIL", "2 errors so far in 3 s",
-        "not ok 503, retrying", "not ok 000 yet"})
+        "not ok 503, retrying", "not ok 503 retrying", "not ok 000 yet"})
     CHECK_FALSE_MESSAGE(has_failure(Output({line})), line);
+  for (const std::string before : {"1..600", "ok 502 - sums"})
+    CHECK_MESSAGE(has_failure(Output({before, "not ok 503 - orders"})), before);
 }
 
 TEST_CASE("formats: CTest's verdict counts for the frameworks that it has repeated") {

@@ -105,6 +105,21 @@ bool has_unfinished_plan(const Output& output) {
   return results < planned;
 }
 
+// TAP counts its tests from 1. So a number as large as an HTTP status is a test's only beside a
+// plan or the previous result, unlike that of a script's own "not ok 503 retrying".
+bool starts_with_tap_number(std::string_view text, const Output& output) {
+  constexpr std::size_t kFirstStatus = 100;
+  std::size_t number = 0;
+  const char* const end = std::from_chars(text.data(), text.data() + text.size(), number).ptr;
+  const std::string_view rest = text.substr(end - text.data());
+  if (number == 0 || (!rest.empty() && !rest.starts_with(' '))) return false;
+  if (number < kFirstStatus) return true;
+  const std::string previous = "ok " + std::to_string(number - 1);
+  for (std::size_t at = 0; at < output.size(); ++at)
+    if (starts_with_any(trimmed(output[at]), {"1..", previous, "not " + previous})) return true;
+  return false;
+}
+
 // The error in the lines [at, end): its message, perhaps a diff or an excerpt of the code, and
 // calls.
 Cause check_in_section(const Output& output, const std::string& test, std::size_t at,
@@ -147,10 +162,10 @@ void read_tap(const Output& output, Causes& found) {
     if (name.starts_with("# Subtest: ")) tests.open(output[at], tap_name(between(name, ": ")));
     if (!name.starts_with("not ok ") || contains_any(name, {" # TODO"})) continue;
     name.remove_prefix(std::string_view("not ok ").size());
-    const std::size_t number_end = std::min(name.find_first_not_of("0123456789"), name.size());
-    const bool is_numbered =
-        number_end > 0 && name[0] != '0' && (number_end == name.size() || name[number_end] == ' ');
-    if (!is_numbered || tap_field(output, at, "failureType") == Lines{"subtestsFailed"}) continue;
+    if (!starts_with_tap_number(name, output) ||
+        tap_field(output, at, "failureType") == Lines{"subtestsFailed"})
+      continue;
+    const std::size_t number_end = name.find(' ');
     // The number changes with each new test, so it names only a test without words.
     if (const std::size_t words = name.find_first_not_of(" -", number_end); words != name.npos)
       name.remove_prefix(words);
