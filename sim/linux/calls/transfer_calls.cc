@@ -160,10 +160,14 @@ bool can_be_torn(const Call& call, OpenFile& file, std::uint64_t at, std::size_t
 
 constexpr std::size_t kKeptWords = 8 << 10;  // bytes, at least
 
-void add_words(Process& process, std::string_view bytes) {
-  std::string& kept = process.own_words;
+void add_words(std::string& kept, std::string_view bytes) {
   kept += bytes;
   if (kept.size() > 2 * kKeptWords) kept.erase(0, kept.size() - kKeptWords);
+}
+
+std::string last_words_in(const Buffers& from) {
+  const std::size_t count = std::min(from.size(), kKeptWords);
+  return from.gather(from.size() - count, count);
 }
 
 bool are_logs_watched(const Call& call) {
@@ -214,7 +218,7 @@ long write_file(Call& call, int descriptor, OpenFile& file, const Buffers& from,
   Contents before = may_tear ? call.disk.at(inode).data : Contents();
   std::string bytes = from.gather(0, from.size());
   if (call.process.command.is_of_node() && call.kernel.observer().is_diagnostic(bytes))
-    add_words(call.process, bytes);
+    add_words(call.process.own_words, bytes);
   const bool is_log = are_logs_watched(call) && call.kernel.observer().is_log_file(
                                                     call.machine.party, call.disk.path_of(inode));
   const long size = is_log ? write_to_log_file(call, descriptor, file, at, bytes)
@@ -277,9 +281,13 @@ void keep_own_words(Call& call, int descriptor, OpenFile& file, const Buffers& f
       (descriptor == STDERR_FILENO &&
        (on_disk != nullptr ? call.disk.at(on_disk->file.inode).special == Special::none
                            : file.as<PipeEnd>() != nullptr));
-  if (!is_kept) return;
-  const std::size_t count = std::min(from.size(), kKeptWords);
-  add_words(call.process, from.gather(from.size() - count, count));
+  if (is_kept) add_words(call.process.own_words, last_words_in(from));
+}
+
+void keep_redirected_output(Call& call, int descriptor, OpenFile& file, const Buffers& from) {
+  if (call.process.command.traits.reports_redirected_output &&
+      (descriptor == STDOUT_FILENO || descriptor == STDERR_FILENO) && file.as<Log>() == nullptr)
+    add_words(call.process.redirected_output, last_words_in(from));
 }
 
 long write_to(Call& call, int descriptor, const Buffers& from, Offset offset, int own_flags = 0) {
@@ -287,6 +295,7 @@ long write_to(Call& call, int descriptor, const Buffers& from, Offset offset, in
   OpenFile& file = call.file(descriptor);
   require((file.flags & O_ACCMODE) != O_RDONLY, EBADF);
   keep_own_words(call, descriptor, file, from);
+  keep_redirected_output(call, descriptor, file, from);
   if (file.as<DiskFile>() != nullptr)
     return write_file(call, descriptor, file, from, offset, own_flags);
   require(!offset, ESPIPE);

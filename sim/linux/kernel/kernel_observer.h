@@ -45,6 +45,10 @@ class KernelObserver {
   virtual void child_failed(Party /*machine*/, const Exit& /*exit*/) {}
   // A direct child of a command's main process has ended, in any way.
   virtual void direct_child_ended(const Exit& /*exit*/) {}
+  // A process of a command with CommandTraits::reports_redirected_output has ended. `output` is the
+  // end of what it has written to its standard output and error while they led to a file, a pipe or
+  // /dev/null. Called before exited().
+  virtual void redirected(Party /*machine*/, const Exit& /*exit*/, std::string_view /*output*/) {}
   // Nothing listens where a program has tried to connect.
   virtual void refused(Party /*machine*/, const Endpoint& /*to*/) {}
   // A program has bound a TCP socket to this port. If it has done so by connecting, this is called

@@ -52,6 +52,9 @@ class RunObserver final : public GapCollector {
   }
   void exited(Party machine, const Exit& exit) override;
   void child_failed(Party machine, const Exit& exit) override { exited(machine, exit); }
+  void redirected(Party machine, const Exit& exit, std::string_view output) override {
+    run_.events.redirected(machine, exit, output);
+  }
   void refused(Party machine, const Endpoint& to) override {
     GapCollector::refused(machine, to);
     if (is_client(machine)) last_refusal_ = to;

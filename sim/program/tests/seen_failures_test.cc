@@ -118,6 +118,18 @@ unittest.main()
   CHECK((replay("LOST=1 python3 ${0%/*}/check.py 2>&1 | tail -1", "") == 1 && says("FAILED (")));
   CHECK((replay("", fails) == 1 && says("always_finally_passes")));
   CHECK(replay(fails + passes, fails + passes) == 0);
+
+  const std::string check = " python3 ${0%/*}/check.py";
+  for (const std::string& retry :
+       {"LOST=1" + check + " || LOST=" + check + " 2>/dev/null",
+        "LOST=1" + check + " || LOST= exec" + check + " >log 2>&1",
+        "for lost in 1 1 ''; do out=$(LOST=$lost" + check + " 2>&1) || echo \"$out\"; done"})
+    CHECK_MESSAGE(replay(retry, retry) == 0, retry);
+  for (const std::string& script :
+       {fails + "LOST=1" + check + " 2>/dev/null; true",
+        fails + "LOST=" + check + " 2>log; LOST=1" + check + " 2>log; true",
+        "LOST=" + check + " 2>log; " + fails + "cat log >copy", fails + "python3 -c pass >log"})
+    CHECK_MESSAGE((replay(script, "") == 1 && says("an order is gone")), script);
   CHECK(replay("echo FAILED to connect, try 1; echo 'FAIL: once more'", "echo Assertion failed") ==
         0);
   CHECK(lacks("warning["));
