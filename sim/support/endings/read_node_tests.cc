@@ -111,7 +111,7 @@ bool starts_with_tap_number(std::string_view text, const Output& output) {
   constexpr std::size_t kFirstStatus = 100;
   std::size_t number = 0;
   const char* const end = std::from_chars(text.data(), text.data() + text.size(), number).ptr;
-  const std::string_view rest = text.substr(end - text.data());
+  const std::string_view rest(end, text.data() + text.size());
   if (number == 0 || (!rest.empty() && !rest.starts_with(' '))) return false;
   if (number < kFirstStatus) return true;
   const std::string previous = "ok " + std::to_string(number - 1);
