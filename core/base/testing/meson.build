@@ -25,6 +25,11 @@ endif
 if not doctest_dep.found()
   subdir_done()
 endif
+# Debian 12's doctest uses __COUNTER__ and <ciso646>, of which clang 22 warns.
+if cpp.get_id() == 'clang'
+  doctest_dep = declare_dependency(dependencies: doctest_dep,
+    compile_args: ['-Wno-c2y-extensions', '-Wno-#warnings'])
+endif
 
 # A test that takes this many seconds hangs. No busy machine is to reach it.
 hang_s = 1200
