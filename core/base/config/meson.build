@@ -25,7 +25,8 @@ if get_option('b_pgo') == 'use'
   flags += ['-fprofile-correction', '-fprofile-partial-training', '-Wno-missing-profile',
             '-Wno-coverage-mismatch']
 endif
-add_project_arguments('-std=c++23', cpp.get_supported_arguments(flags), language: 'cpp')
+standard = '-std=c++23'
+add_project_arguments(standard, cpp.get_supported_arguments(flags), language: 'cpp')
 
 # __FILE__ names a file from the root of the tree, so that the binary does not depend on where the
 # tree is. Meson names files from the build folder, and in a unit puts that folder before them.
@@ -36,8 +37,11 @@ prefix_maps = []
 foreach prefix : [build_to_source, meson.global_build_root() / build_to_source]
   prefix_maps += '-fmacro-prefix-map=@0@/='.format(prefix)
 endforeach
+# The user's flags override those of the project, but not those of a dependency. They may name the
+# older standard of the user's own code, as CMAKE_CXX_FLAGS does.
+own_standard = ' '.join(get_option('cpp_args')).contains('-std=') ? [standard] : []
 # What every library is compiled with.
-common_dep = declare_dependency(include_directories: root, compile_args: prefix_maps,
+common_dep = declare_dependency(include_directories: root, compile_args: prefix_maps + own_standard,
   dependencies: libdeflate_dep)
 
 # How much effort the compiler spends on a library: `hot` code runs at each step of a run, `warm`

@@ -436,10 +436,11 @@ class Fetched(Outside):
     def test_a_cmake_project_builds_quorate_from_git_with_its_own_flags(self) -> None:
         self.write_recipe("CMakeLists.txt", "FetchContent")
         self.shell(f"cmake -G Ninja -B build -DCMAKE_CXX_COMPILER_LAUNCHER={self.launcher} "
-                   "-DCMAKE_CXX_FLAGS=-DMINE "
+                   "'-DCMAKE_CXX_FLAGS=-DMINE -std=c++20' "
                    "'-DQUORATE_MESON_OPTIONS=-Doptimization=0;--wrap-mode=nodownload'")
         self.shell("ninja -C build")
-        self.assertRegex(self.commands.read_text(), r" -O0 .*-DMINE .*libharness\.a")
+        self.assertRegex(self.commands.read_text(),
+                         r" -O0 .*-DMINE -std=c\+\+20 .*-std=c\+\+23 .*libharness\.a")
         self.assertIn("always_linearizable", self.shell("build/first sweep small", 1))
         self.assertIn("no work to do", self.shell("cmake build && ninja -C build"))
 
