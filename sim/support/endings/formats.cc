@@ -71,8 +71,12 @@ std::vector<Format> frameworks() {
        {"="},
        R"(\[100%\]$|^(=+ )?\d+ (passed|skipped)\N* in \d)",
        R"(^(=+ )?\d+ (failed|errors?)(, \d+ \w+)* in \d+\.\d+s)"},
-      {"tap", read_tap, {}, {"ok ", "not ok "}, R"(^ok 1\b)", R"(^# fail +[1-9])"},  // the numbers
-                                                                                     // begin again
+      {"tap",
+       read_tap,
+       {},
+       {"ok ", "not ok "},
+       R"(^ok 1\b|^# fail 0\n# cancelled 0$)",  // the numbers begin again, or Node sums up
+       R"(^# fail +[1-9])"},
       {"unittest",
        read_unittest,
        {},

@@ -96,8 +96,11 @@ TEST_CASE("formats: the last lines of a framework's report show that it has fail
        {"FAILED to connect, try 1", "3 failed writes in 20 ms", "FAIL", "2 errors so far in 3 s",
         "not ok 503, retrying", "not ok 503 retrying", "not ok 000 yet"})
     CHECK_FALSE_MESSAGE(has_failure(Output({line})), line);
-  for (const std::string before : {"1..600", "ok 502 - sums"})
-    CHECK_MESSAGE(has_failure(Output({before, "not ok 503 - orders"})), before);
+  CHECK_FALSE(has_failure(Output({"not ok 502 retrying", "not ok 503 retrying", "ok 200"})));
+  CHECK(has_failure(Output({"not ok 503 - orders"})));
+  for (const std::string before : {"1..600", "ok 502 sums"})
+    CHECK_MESSAGE(has_failure(Output({before, "not ok 503 orders"})), before);
+  CHECK_FALSE(has_failure(Output({"not ok 2 - orders", "# fail 0", "# cancelled 0"})));
 }
 
 TEST_CASE("formats: CTest's verdict counts for the frameworks that it has repeated") {
@@ -107,7 +110,13 @@ TEST_CASE("formats: CTest's verdict counts for the frameworks that it has repeat
   CHECK_FALSE(has_failure(Output({"Test project /b", failure, pass})));
   CHECK(has_failure(Output({failure, "Test project /b", pass})));
   CHECK(has_failure(Output({pass, failure})));
-  CHECK(has_failure(Output({failure, "0% tests passed, 1 tests failed out of 1"})));
+  CHECK_FALSE(has_failure(Output({failure, "100% tests passed out of 1"})));
+  CHECK(has_failure(Output({failure, "Test project /other", pass})));
+  const std::string some = "50% tests passed, 1 tests failed out of 2", ran = "Ran 1 test in 0.1s";
+  CHECK(has_failure(Output({failure, ran, "OK", some})));
+  CHECK(has_failure(Output({failure, ran, "OK", "Test project /same", some})));
+  CHECK_FALSE(has_failure(Output({failure, some, ran, "OK"})));
+  CHECK_FALSE(has_failure(Output({failure, some, "Test project /same", pass})));
 }
 
 TEST_CASE("formats: a framework's failure stands until the same framework has passed") {

@@ -105,18 +105,19 @@ bool has_unfinished_plan(const Output& output) {
   return results < planned;
 }
 
-// TAP counts its tests from 1. So a number as large as an HTTP status is a test's only beside a
-// plan or the previous result, unlike that of a script's own "not ok 503 retrying".
-bool starts_with_tap_number(std::string_view text, const Output& output) {
-  constexpr std::size_t kFirstStatus = 100;
+// Returns the number of a result such as "not ok 3 - sums", or 0 if the line is none.
+std::size_t tap_number(std::string_view line) {
+  if (line.starts_with("not ")) line.remove_prefix(std::string_view("not ").size());
+  if (!line.starts_with("ok ")) return 0;
   std::size_t number = 0;
-  const char* const end = std::from_chars(text.data(), text.data() + text.size(), number).ptr;
-  const std::string_view rest(end, text.data() + text.size());
-  if (number == 0 || (!rest.empty() && !rest.starts_with(' '))) return false;
-  if (number < kFirstStatus) return true;
-  const std::string previous = "ok " + std::to_string(number - 1);
+  const char* const end = line.data() + line.size();
+  const char* const next = std::from_chars(line.data() + line.find(' ') + 1, end, number).ptr;
+  return next == end || *next == ' ' ? number : 0;
+}
+
+bool has_plan(const Output& output) {
   for (std::size_t at = 0; at < output.size(); ++at)
-    if (starts_with_any(trimmed(output[at]), {"1..", previous, "not " + previous})) return true;
+    if (output[at].starts_with("1..")) return true;
   return false;
 }
 
@@ -155,16 +156,25 @@ std::size_t next_heading(const Output& output, std::size_t at, StringList beginn
 }  // namespace
 
 void read_tap(const Output& output, Causes& found) {
+  // A script's own "not ok 503 retrying" is not a test. So a number as large as an HTTP status
+  // needs a plan, a dash, or the result of the previous test.
+  constexpr std::size_t kFirstStatus = 100;
+  const bool is_planned = has_plan(output);
+  std::size_t previous = 0;
   const std::size_t first = found.size();
   OpenTests tests;
   for (std::size_t at = 0; at < output.size(); ++at) {
     std::string_view name = trimmed(output[at]);
     if (name.starts_with("# Subtest: ")) tests.open(output[at], tap_name(between(name, ": ")));
-    if (!name.starts_with("not ok ") || contains_any(name, {" # TODO"})) continue;
-    name.remove_prefix(std::string_view("not ok ").size());
-    if (!starts_with_tap_number(name, output) ||
+    const std::size_t number = tap_number(name);
+    const bool is_counted = number < kFirstStatus || is_planned || number == previous + 1 ||
+                            name.contains(std::to_string(number) + " - ");
+    if (number == 0 || (!is_counted && !name.starts_with("ok "))) continue;
+    previous = number;
+    if (!name.starts_with("not ok ") || contains_any(name, {" # TODO"}) ||
         tap_field(output, at, "failureType") == Lines{"subtestsFailed"})
       continue;
+    name.remove_prefix(std::string_view("not ok ").size());
     const std::size_t number_end = name.find(' ');
     // The number changes with each new test, so it names only a test without words.
     if (const std::size_t words = name.find_first_not_of(" -", number_end); words != name.npos)

@@ -33,14 +33,19 @@ std::optional<std::size_t> last_failed_verdict(const Output& output, const Forma
 
 // CTest may repeat a test of any framework, and shows only the attempts that fail.
 bool is_retried_by_ctest(std::size_t line, const Output& output) {
-  return output.find(0, {"Test project "}).value_or(0) <= line &&
-         output.find(line, {"100% tests passed, "});
+  const std::optional<std::size_t> verdict = output.find(line, {"% tests passed"});
+  return verdict && *verdict < output.find(line, {"Test project "}).value_or(output.size()) &&
+         output.find(*verdict, {"100% tests passed"});
 }
 
 bool passes_after(std::size_t line, const Output& output, const Format& format) {
   if (is_retried_by_ctest(line, output)) return true;
-  std::string rest;
-  for (std::size_t at = line; at < output.size(); ++at) (rest += output[at]) += '\n';
+  // If CTest has failed, the passes before its verdict were those of its other tests.
+  const std::optional<std::size_t> verdict = output.find(line, {"% tests passed"});
+  const bool has_ctest_failed = verdict && !output[*verdict].contains("100% tests passed");
+  std::string rest = std::string(output[line]) + '\n';
+  for (std::size_t at = (has_ctest_failed ? *verdict : line) + 1; at < output.size(); ++at)
+    (rest += output[at]) += '\n';
   return LinePattern("(?m)" + std::string(format.pass)).is_in(rest);
 }
 
