@@ -27,7 +27,8 @@ std::vector<Format> frameworks() {
        read_cargo_test,
        {"error: test failed, to rerun"},
        {"test result:"},
-       R"(^test result: ok\.(?!.*^error: \d+ targets? failed))",
+       // With --no-fail-fast, the last error may overtake the end of a piped output.
+       R"((\A|^running \d)(?!.*^error: \d+ targets? failed).*^test result: ok\.)",
        R"(^test result: FAILED)"},
       {"catch2",
        read_catch2,

@@ -97,7 +97,7 @@ TEST_CASE("formats: the last lines of a framework's report show that it has fail
         "not ok 503, retrying", "not ok 503 retrying", "not ok 000 yet"})
     CHECK_FALSE_MESSAGE(has_failure(Output({line})), line);
   CHECK_FALSE(has_failure(Output({"not ok 502 retrying", "not ok 503 retrying", "ok 200"})));
-  CHECK(has_failure(Output({"not ok 503 - orders"})));
+  CHECK_FALSE(has_failure(Output({"not ok 503 - retrying"})));
   for (const std::string before : {"1..600", "ok 502 sums"})
     CHECK_MESSAGE(has_failure(Output({before, "not ok 503 orders"})), before);
   CHECK_FALSE(has_failure(Output({"not ok 2 - orders", "# fail 0", "# cancelled 0"})));
@@ -117,6 +117,15 @@ TEST_CASE("formats: CTest's verdict counts for the frameworks that it has repeat
   CHECK(has_failure(Output({failure, ran, "OK", "Test project /same", some})));
   CHECK_FALSE(has_failure(Output({failure, some, ran, "OK"})));
   CHECK_FALSE(has_failure(Output({failure, some, "Test project /same", pass})));
+  CHECK_FALSE(has_failure(Output({failure, ran, "OK", "Test project /other", some, pass})));
+}
+
+TEST_CASE("formats: the pass of Cargo's next target is no retry, even if a pipe delays it") {
+  const std::string failure = "test result: FAILED. 0 passed; 1 failed", start = "running 1 test",
+                    pass = "test result: ok. 1 passed", error = "error: 1 target failed:";
+  CHECK(has_failure(Output({failure, start, pass, error})));
+  CHECK(has_failure(Output({failure, start, error, pass})));
+  CHECK_FALSE(has_failure(Output({failure, start, error, pass, start, pass})));
 }
 
 TEST_CASE("formats: a framework's failure stands until the same framework has passed") {

@@ -157,7 +157,7 @@ std::size_t next_heading(const Output& output, std::size_t at, StringList beginn
 
 void read_tap(const Output& output, Causes& found) {
   // A script's own "not ok 503 retrying" is not a test. So a number as large as an HTTP status
-  // needs a plan, a dash, or the result of the previous test.
+  // needs a plan, or the result of the previous test.
   constexpr std::size_t kFirstStatus = 100;
   const bool is_planned = has_plan(output);
   std::size_t previous = 0;
@@ -167,8 +167,7 @@ void read_tap(const Output& output, Causes& found) {
     std::string_view name = trimmed(output[at]);
     if (name.starts_with("# Subtest: ")) tests.open(output[at], tap_name(between(name, ": ")));
     const std::size_t number = tap_number(name);
-    const bool is_counted = number < kFirstStatus || is_planned || number == previous + 1 ||
-                            name.contains(std::to_string(number) + " - ");
+    const bool is_counted = number < kFirstStatus || is_planned || number == previous + 1;
     if (number == 0 || (!is_counted && !name.starts_with("ok "))) continue;
     previous = number;
     if (!name.starts_with("not ok ") || contains_any(name, {" # TODO"}) ||

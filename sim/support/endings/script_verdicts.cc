@@ -42,7 +42,7 @@ bool passes_after(std::size_t line, const Output& output, const Format& format) 
   if (is_retried_by_ctest(line, output)) return true;
   // If CTest has failed, the passes before its verdict were those of its other tests.
   const std::optional<std::size_t> verdict = output.find(line, {"% tests passed"});
-  const bool has_ctest_failed = verdict && !output[*verdict].contains("100% tests passed");
+  const bool has_ctest_failed = verdict && !output.find(*verdict, {"100% tests passed"});
   std::string rest = std::string(output[line]) + '\n';
   for (std::size_t at = (has_ctest_failed ? *verdict : line) + 1; at < output.size(); ++at)
     (rest += output[at]) += '\n';
