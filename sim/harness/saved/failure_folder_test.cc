@@ -60,7 +60,7 @@ TEST_CASE_FIXTURE(RunningSweep, "folder: a new file keeps an edit, and gets the 
   find("p");
   record();
   mark_known();
-  for (const std::uint64_t runs : {20, 30}) {
+  for (const std::uint64_t runs : {20U, 30U}) {
     find("p");
     record();
     CHECK(is_marked(file));

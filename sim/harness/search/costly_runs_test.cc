@@ -86,7 +86,8 @@ TEST_CASE("costly runs: each test runs once before the cheapest is repeated") {
     std::vector<Scenario> tests = default_scenarios(kind);
     tests.front() = kind.two_crashes;  // it has far more events
     kind.on_start = [&](const Start& start) {
-      if (!repeats && kind.counts->runs > 5) start.world.digest_decision(kind.counts->runs);
+      const int runs = kind.counts->runs;
+      if (!repeats && runs > 5) start.world.digest_decision(static_cast<std::uint64_t>(runs));
     };
     std::vector<int> made;
     const reports::SweepResult result = sweep(
