@@ -13,7 +13,7 @@ endif
 
 # The code under test is compiled once more, since libFuzzer finds its way only through such code.
 top = meson.project_source_root()
-fuzzed_needs = [common_dep, nlohmann_json_dep]
+fuzzed_needs = [common_dep, nlohmann_json_dep, pcre2_dep]
 fuzzed = []
 foreach name, sources : {
     'base': base_sources, 'log': log_sources, 'wire': wire_sources, 'resp': resp_sources,
