@@ -162,7 +162,7 @@ class Wal {
   void append_chunk(const SnapshotId& id, std::uint64_t at, ByteSpan bytes);
   void give_up_partial() { partial_ = {}; }
   // What is partial is whole and becomes the newest snapshot; its records up to `base` may go.
-  // Requires base() <= base <= snapshot <= last_lsn().
+  // Requires base() <= base <= snapshot <= last_lsn(), and no lower base than the last snapshot's.
   void finish_snapshot(Lsn base);
   // The same, of one that another node gave: no record is kept beside it.
   void install_snapshot(const AfterInstall& after);

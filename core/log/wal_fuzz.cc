@@ -65,12 +65,13 @@ SnapshotId id_of(Lsn lsn, Generation generation) {
   return {lsn, generation, state.size(), crc32(state)};
 }
 
-// One's own, up to some LSN behind the one before.
-void take_snapshot(Wal& wal, Input& input) {
+// One's own, up to some LSN behind the one before. Its `base` is not below the previous one.
+void take_snapshot(Wal& wal, Lsn& base, Input& input) {
   const std::uint64_t before = wal.snapshot().lsn.value(), last = wal.last_lsn().value();
   if (last == before) return;
   const Lsn up_to(before + 1 + input.below(last - before));
-  const Lsn base(wal.base().value() + input.below(up_to.value() - wal.base().value() + 1));
+  const std::uint64_t least = std::max(base, wal.base()).value();
+  base = Lsn(least + input.below(up_to.value() - least + 1));
   give(wal, id_of(up_to, wal.generation_at(up_to)), 100, 1 + input.below(30));
   wal.finish_snapshot(base);
 }
@@ -85,12 +86,12 @@ void install_snapshot(Wal& wal, Input& input) {
     wal.install_snapshot({wal.partial().generation, wal.voted_for()});
 }
 
-void write(Wal& wal, Input& input) {
+void write(Wal& wal, Lsn& base, Input& input) {
   const std::uint64_t least = wal.snapshot().lsn.value();
   const Lsn keep(least + input.below(wal.last_lsn().value() - least + 1));
   const std::string_view value = std::string_view("a value of some length").substr(input.below(20));
   switch (input.below(8)) {
-    case 4: return take_snapshot(wal, input);
+    case 4: return take_snapshot(wal, base, input);
     case 5: return install_snapshot(wal, input);
     case 6:
       if (wal.needed_from() > wal.begin()) wal.drop_head();
@@ -117,7 +118,9 @@ struct Program {
 // Writes, and then writes over, takes out or doubles some bytes.
 Program run(Input input) {
   Program program;
-  for (std::size_t writes = input.below(32); writes > 0; --writes) write(program.written, input);
+  Lsn base;
+  for (std::size_t writes = input.below(32); writes > 0; --writes)
+    write(program.written, base, input);
   const ByteSpan sound = program.written.bytes(program.written.begin(), program.written.end());
   Bytes& file = program.file;
   file.assign(sound.begin(), sound.end());
