@@ -50,7 +50,7 @@ KeptState state_after(const KeptFailure& kept, const reports::SweepResult& resul
   return kept.missing_parts > 0 || is_doubtful ? KeptState::changed : KeptState::fixed;
 }
 
-// Returns the signature with which this sweep has seen the failure of a file that passes, or null.
+// Returns the signature with which this sweep has seen a file's failure in other runs, or null.
 const endings::Signature* moved_signature(const KeptFailure& kept, const FailureFiles& files,
                                           const std::vector<const reports::Failure*>& unsaved,
                                           const reports::SweepResult& result) {
@@ -58,7 +58,7 @@ const endings::Signature* moved_signature(const KeptFailure& kept, const Failure
     if (other.story && reports_own_failure(other) && other.signature &&
         files.contains(other.file) && are_one_group(files.at(kept.file), files.at(other.file)))
       return &*other.signature;
-  if (!kept.signature) return nullptr;
+  if (!kept.signature || kept.outcome != KeptOutcome::passes) return nullptr;
   for (const reports::Failure* const failure : unsaved)
     if (failure->signature &&
         compare(*kept.signature, *failure->signature) == endings::Likeness::moved)
@@ -75,7 +75,8 @@ void follow_moved_failures(const FailureFiles& files, reports::SweepResult& resu
     if (kept_of(failure, result) == nullptr && !is_tolerated(failure)) unsaved.push_back(&failure);
 
   for (KeptFailure& kept : result.kept) {
-    if (kept.outcome != KeptOutcome::passes || kept.is_known || !files.contains(kept.file) ||
+    const bool has_failed = kept.story || kept.outcome == KeptOutcome::just_saved;
+    if (has_failed || kept.is_known || !files.contains(kept.file) ||
         failure_of(kept, result) != nullptr || !failing_file_beside(kept, result).empty())
       continue;
     const endings::Signature* const moved = moved_signature(kept, files, unsaved, result);

@@ -27,7 +27,8 @@ inline constexpr std::uint64_t kMostSimilarRuns = 1500;
 
 // An edit may move a failure into another group, as when its line shifts. A file whose run fails
 // notices that by itself. This gives the new group to the entries of the files that pass, which
-// would otherwise look fixed. `files` are those from before the sweep.
+// would otherwise look fixed, and of those that were not run, if their group has moved. `files` are
+// those from before the sweep.
 void follow_moved_failures(const FailureFiles& files, reports::SweepResult& result);
 
 // Sets all that reports need: the links, the resemblances, and each `state` and `failing_file`.

@@ -105,6 +105,18 @@ TEST_CASE_FIXTURE(Group, "a file that passes follows its failure to another line
   CHECK(first().place == place_text(at_line(9)));
 }
 
+TEST_CASE_FIXTURE(Group, "a file that was not run follows only the other files of its group") {
+  first().outcome = KeptOutcome::not_run;
+  std::uint32_t line = 9;
+  SUBCASE("whose run fails at another line") { fail_second(9); }
+  SUBCASE("and not a failure that merely resembles it") {
+    let_seeds_fail(at_line(9));
+    line = 7;
+  }
+  CHECK(state() == KeptState::not_run);
+  CHECK(first().place == place_text(at_line(line)));
+}
+
 TEST_CASE_FIXTURE(Group, "a file is fixed although a different failure remains") {
   endings::Signature other = at_line(9);
   SUBCASE("with another message") { other.wording = "it is lost"; }
