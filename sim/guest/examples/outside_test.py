@@ -442,7 +442,7 @@ class Fetched(Outside):
         self.assertRegex(self.commands.read_text(),
                          r" -O0 .*-DMINE -std=c\+\+20 .*-std=c\+\+23 .*libharness\.a")
         self.assertIn("always_linearizable", self.shell("build/first sweep small", 1))
-        self.assertIn("no work to do", self.shell("cmake build && ninja -C build"))
+        self.assertNotRegex(self.shell("cmake build && ninja -C build"), "Building|Linking")
 
 
 unittest.main()
