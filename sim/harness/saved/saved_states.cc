@@ -81,7 +81,11 @@ void follow_moved_failures(const FailureFiles& files, reports::SweepResult& resu
       continue;
     const endings::Signature* const moved = moved_signature(kept, files, unsaved, result);
     if (moved == nullptr) continue;
-    kept.signature = *moved;
+    endings::Signature followed = *moved;
+    // The files of a group may differ in their wording, by which each is recognised at a new line.
+    if (kept.signature && kept.signature->line != moved->line)
+      followed.wording = kept.signature->wording;
+    kept.signature = std::move(followed);
     kept.place = place_text(*moved);
     kept.role = moved->role;
   }

@@ -117,6 +117,19 @@ TEST_CASE_FIXTURE(Group, "a file that was not run follows only the other files o
   CHECK(first().place == place_text(at_line(line)));
 }
 
+TEST_CASE_FIXTURE(Group, "a file that follows another to a new line keeps its own wording") {
+  for (const KeptOutcome outcome : {KeptOutcome::passes, KeptOutcome::not_run}) {
+    result.kept = kept_entries(files);
+    first().outcome = outcome;
+    first().signature.emplace(at_line(7)).wording = "3 are torn";
+    fail_second(9);
+    state();
+    endings::Signature expected = at_line(9);
+    expected.wording = "3 are torn";
+    CHECK(first().signature == expected);
+  }
+}
+
 TEST_CASE_FIXTURE(Group, "a file is fixed although a different failure remains") {
   endings::Signature other = at_line(9);
   SUBCASE("with another message") { other.wording = "it is lost"; }
