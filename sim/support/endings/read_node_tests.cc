@@ -155,22 +155,31 @@ std::size_t next_heading(const Output& output, std::size_t at, StringList beginn
 
 }  // namespace
 
-void read_tap(const Output& output, Causes& found) {
-  // A script's own "not ok 503 retrying" is not a test. So a number as large as an HTTP status
-  // needs a plan, or the result of the previous test.
-  constexpr std::size_t kFirstStatus = 100;
-  const bool is_planned = has_plan(output);
+std::set<std::size_t> doubtful_tap_lines(const Output& output) {
+  constexpr std::size_t kFirstStatus = 100;  // of HTTP
+  std::set<std::size_t> doubtful;
+  if (has_plan(output)) return doubtful;
   std::size_t previous = 0;
+  for (std::size_t at = 0; at < output.size(); ++at) {
+    const std::string_view line = trimmed(output[at]);
+    const std::size_t number = tap_number(line);
+    if (number == 0) continue;
+    if (line.starts_with("ok ") || number == previous + 1 ||
+        (number < kFirstStatus && line.contains(std::to_string(number) + " - ")))
+      previous = number;
+    else
+      doubtful.insert(at);
+  }
+  return doubtful;
+}
+
+void read_tap(const Output& output, Causes& found) {
   const std::size_t first = found.size();
   OpenTests tests;
   for (std::size_t at = 0; at < output.size(); ++at) {
     std::string_view name = trimmed(output[at]);
     if (name.starts_with("# Subtest: ")) tests.open(output[at], tap_name(between(name, ": ")));
-    const std::size_t number = tap_number(name);
-    const bool is_counted = number < kFirstStatus || is_planned || number == previous + 1;
-    if (number == 0 || (!is_counted && !name.starts_with("ok "))) continue;
-    previous = number;
-    if (!name.starts_with("not ok ") || contains_any(name, {" # TODO"}) ||
+    if (!name.starts_with("not ok ") || tap_number(name) == 0 || contains_any(name, {" # TODO"}) ||
         tap_field(output, at, "failureType") == Lines{"subtestsFailed"})
       continue;
     name.remove_prefix(std::string_view("not ok ").size());

@@ -8,6 +8,7 @@
 #include "sim/support/endings/groups.h"
 #include "sim/support/endings/last_words.h"
 #include "sim/support/endings/log_lines.h"
+#include "sim/support/endings/readers.h"
 #include "sim/support/json/line_pattern.h"
 #include "sim/support/text/strings.h"
 
@@ -31,18 +32,14 @@ std::optional<std::size_t> last_failed_verdict(const Output& output, const Forma
   return {};
 }
 
-// CTest may repeat a test of any framework, and shows only the attempts that fail.
-bool is_retried_by_ctest(std::size_t line, const Output& output) {
-  const std::optional<std::size_t> verdict = output.find(line, {"% tests passed"});
-  return verdict && *verdict < output.find(line, {"Test project "}).value_or(output.size()) &&
-         output.find(*verdict, {"100% tests passed"});
-}
-
 bool passes_after(std::size_t line, const Output& output, const Format& format) {
-  if (is_retried_by_ctest(line, output)) return true;
-  // If CTest has failed, the passes before its verdict were those of its other tests.
-  const std::optional<std::size_t> verdict = output.find(line, {"% tests passed"});
+  const std::optional<std::size_t> verdict = output.find(line, {"% tests passed"});  // CTest's
   const bool has_ctest_failed = verdict && !output.find(*verdict, {"100% tests passed"});
+  // CTest may repeat a test of any framework, and shows only the attempts that fail.
+  if (verdict && !has_ctest_failed &&
+      *verdict < output.find(line, {"Test project "}).value_or(output.size()))
+    return true;
+  // If CTest has failed, the passes before its verdict were those of its other tests.
   std::string rest = std::string(output[line]) + '\n';
   for (std::size_t at = (has_ctest_failed ? *verdict : line) + 1; at < output.size(); ++at)
     (rest += output[at]) += '\n';
@@ -83,11 +80,17 @@ std::vector<std::string> verdicts_of_script(const Output& output, bool has_frame
 }
 
 Causes failures_of_frameworks(const Output& output) {
+  const auto sure_checks = [doubtful = doubtful_tap_lines(output)](Causes all) {
+    std::erase_if(all, [&](const Cause& one) {
+      return one.kind != Cause::Kind::failed_check || doubtful.contains(one.line);
+    });
+    return all;
+  };
   for (const Format& format : formats()) {
     if (format.pass.empty() || output.size() == 0) continue;
     Causes found;
     format.read(output, found);
-    std::erase_if(found, [](const Cause& one) { return one.kind != Cause::Kind::failed_check; });
+    found = sure_checks(std::move(found));
     const bool has_checks = !found.empty();
     if (const std::optional<std::size_t> at = last_failed_verdict(output, format))
       found.push_back({.kind = Cause::Kind::failed_check,
@@ -97,7 +100,7 @@ Causes failures_of_frameworks(const Output& output) {
     if (found.empty() ||
         passes_after(std::ranges::max(found, {}, &Cause::line).line, output, format))
       continue;
-    return has_checks ? failed_checks_in(output) : found;
+    return has_checks ? sure_checks(failed_checks_in(output)) : found;
   }
   return {};
 }
