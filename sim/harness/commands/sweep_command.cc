@@ -263,9 +263,17 @@ void set_kept(reports::SweepResult& result, std::vector<reports::KeptFailure> ke
   sim::link_failures(result);
 }
 
+// Returns whether the sweep passes with the warnings that its options allow, or that `merge` can.
+bool may_pass(const SweepRequest& request, reports::SweepResult result) {
+  result.allowed_warnings.append_range(request.report.allowed_warnings);
+  if (!request.results.empty()) result.allowed_warnings.emplace_back(reports::kAllWarnings);
+  return verdict_of(result) == reports::SweepVerdict::passed;
+}
+
 // Sweeps the seeds. Unless they show a failure, it also makes the drills. Their cost is not known
 // beforehand, so under --for they come at half time, and the seeds then get all that is left.
-reports::SweepResult sweep_and_drill(sim::Sweeper& sweeper, const sim::FailureShrinker& shrinker,
+reports::SweepResult sweep_and_drill(const SweepRequest& request, sim::Sweeper& sweeper,
+                                     const sim::FailureShrinker& shrinker,
                                      const std::vector<sim::PlannedDrill>& planned,
                                      const std::vector<reports::KeptFailure>& kept,
                                      const std::int64_t& reserve_us) {
@@ -281,13 +289,13 @@ reports::SweepResult sweep_and_drill(sim::Sweeper& sweeper, const sim::FailureSh
   reports::SweepResult result;
   for (const std::int64_t us : {options.deadline.left_us().value_or(0) / 2, std::int64_t{0}}) {
     result = run_seeds(us);
-    if (!drills.empty() || verdict_of(result) != reports::SweepVerdict::passed) continue;
+    if (!drills.empty() || !may_pass(request, result)) continue;
     shrinker.doing("making the drills");
     drills =
         sim::make_drills(shrinker.kind, planned, options.known, options.jobs, options.deadline);
   }
   result.interrupted = options.jobs.is_interrupted();
-  if (verdict_of(result) == reports::SweepVerdict::passed) result.drills = std::move(drills);
+  if (may_pass(request, result)) result.drills = std::move(drills);
   for (std::size_t i = 0; i < result.drills.size(); ++i)
     if (result.drills[i].outcome == reports::Drill::Outcome::unnoticed)
       result.observations.merge(reports::Observations(planned[i].warnings_if_unnoticed));
@@ -471,7 +479,7 @@ SweepOutcome sweep_with(const sim::NodeKind& sound, const SweepRequest& request,
   options.known = sim::KnownFailures(kept, tested.kind.traits().secrets);
   tested.kind.add_known_assertions(options.known.assertions());
   reports::SweepResult result =
-      sweep_and_drill(sweeper, shrinker, start.prepared.drills, kept, reserve_us);
+      sweep_and_drill(request, sweeper, shrinker, start.prepared.drills, kept, reserve_us);
   const sim::Deadline searches = deadline.leaving(time_for_outputs_us(request, result, start_us));
   bool has_pages = true;
   if (!sweeper.is_spoiled()) {

@@ -202,7 +202,10 @@ TEST_CASE_FIXTURE(Systems, "evidence: an action must succeed or be refused, in s
   scenario["faults"] =
       Json::parse(R"([{"fault": "action", "name": "tidy", "node": "node-1", "at_ms": 1}])");
   CHECK((sweep(store, "s.json --seeds 1") == 4 && says("(failing_action)") && says("`refusals`")));
-  CHECK(sweep(store, "s.json --seeds 1 --allow failing_action") == 0);
+  const std::string allowed = " --allow failing_action --need-drills";
+  CHECK(sweep(store, "s.json --seeds 1" + allowed) == 0);
+  CHECK(sweep(store, "s.json --seeds 1 --results whole") == 4);
+  CHECK(run("$Q merge whole" + allowed) == 0);
   for (const std::string shard : {"1/2", "2/2"})
     CHECK(sweep(store, "s.json --seeds 2 --results r --shard " + shard) == 0);
   CHECK(run("$Q merge r") == 4);
