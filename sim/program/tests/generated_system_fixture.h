@@ -42,6 +42,7 @@ class GeneratedSystem {
                    "think_us": 40000}})");
   std::string store;       // the machine that has the data
   std::string buggy_role;  // empty without roles
+  bool has_failed_removal = false;
   bool has_known_failure = false;
   bool is_sharded = false;
 
@@ -177,7 +178,7 @@ class GeneratedSystem {
       add(sound, R"("client": "resp://{address}:7000",
           "node-2": {"env": {"FOLLOWS": "1"}}, "node-3": {"env": {"FOLLOWS": "1"}})");
     Machine& subject = has_followers ? machines_.front() : machines_.back();
-    subject.may_decline = true;
+    has_failed_removal = subject.may_decline = true;
     keys_of(sound, peers_)["actions"]["remove"] = one_of<std::string>({"false", "sleep 9999"});
     add_fault(10, "action", peers_ + "-2",
               R"("name": "remove", "subject": ")" + subject.name() + '"');

@@ -63,6 +63,7 @@ class Sweeps : public Programs {
   int sweep(const GeneratedSystem& system, const Json& file) {
     write("system.json", file.dump());
     const std::string options = std::string(" --system system.json --json --allow idle_node") +
+                                (system.has_failed_removal ? " --allow failing_action" : "") +
                                 (system.has_known_failure ? " --failures kept" : "");
     const std::string all = "$Q sweep s.json --seeds 4 --jobs 1" + options;
     REQUIRE(run("rm -rf kept results; cp -r known kept") == 0);
