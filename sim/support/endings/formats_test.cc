@@ -94,7 +94,7 @@ TEST_CASE("formats: the last lines of a framework's report show that it has fail
     CHECK_MESSAGE(has_failure(Output({line})), line);
   for (const std::string line :
        {"FAILED to connect, try 1", "3 failed writes in 20 ms", "FAIL", "2 errors so far in 3 s",
-        "not ok 503, retrying", "not ok 503 retrying", "not ok 7 retrying", "not ok 000 yet"})
+        "not ok 503, retrying", "not ok 503 retrying", "not ok 000 yet"})
     CHECK_FALSE_MESSAGE(has_failure(Output({line})), line);
   CHECK_FALSE(has_failure(Output({"not ok 502 retrying", "not ok 503 retrying", "ok 200"})));
   CHECK_FALSE(has_failure(Output({"not ok 503 - retrying"})));
@@ -109,7 +109,7 @@ TEST_CASE("formats: the filtered failures of a long TAP suite are tests once it 
     CHECK(causes_in(Output(lines)).size() == 2);
     CHECK_FALSE(has_failure(Output(lines)));
   }
-  CHECK(failures_of_frameworks(Output({"not ok 503 retrying", "not ok 7 - orders"})).size() == 1);
+  CHECK(failures_of_frameworks(Output({"not ok 503 retrying", "not ok 7 orders"})).size() == 1);
 }
 
 TEST_CASE("formats: CTest's verdict counts for the frameworks that it has repeated") {

@@ -156,7 +156,7 @@ std::size_t next_heading(const Output& output, std::size_t at, StringList beginn
 }  // namespace
 
 std::set<std::size_t> doubtful_tap_lines(const Output& output) {
-  constexpr std::size_t kFirstStatus = 100;  // of HTTP
+  constexpr std::size_t kFirstStatus = 100;
   std::set<std::size_t> doubtful;
   if (has_plan(output)) return doubtful;
   std::size_t previous = 0;
@@ -164,8 +164,7 @@ std::set<std::size_t> doubtful_tap_lines(const Output& output) {
     const std::string_view line = trimmed(output[at]);
     const std::size_t number = tap_number(line);
     if (number == 0) continue;
-    if (line.starts_with("ok ") || number == previous + 1 ||
-        (number < kFirstStatus && line.contains(std::to_string(number) + " - ")))
+    if (line.starts_with("ok ") || number == previous + 1 || number < kFirstStatus)
       previous = number;
     else
       doubtful.insert(at);

@@ -37,8 +37,8 @@ void read_doctest(const Output& output, Causes& found);
 void read_catch2(const Output& output, Causes& found);
 // read_node_tests.cc
 void read_tap(const Output& output, Causes& found);
-// The results that may be a script's own words, such as "not ok 503 retrying": no plan, previous
-// result, or small number with a dash shows that they are tests.
+// The results that may be a script's own words, such as "not ok 503 retrying": the number is as
+// large as an HTTP status, and neither a plan nor the previous result shows that they are tests.
 std::set<std::size_t> doubtful_tap_lines(const Output& output);
 void read_node_spec(const Output& output, Causes& found);
 void read_mocha(const Output& output, Causes& found);
