@@ -111,7 +111,7 @@ std::string check_room_for_run(FirstStart& machines, const FirstData& stored) {
   constexpr std::int64_t kKeys = WorkloadSpec::kRotatedKeys, kStoredPerWrite = 6;
   const bool has_own_keys = machines.system().promises.contains("keeps_writes");
   DataWriter writer(machines);
-  writer.write("spare", stored.value(0));  // finds a node that serves
+  writer.write(FirstData::key(stored.keys), stored.value(0));  // finds a node that serves
   std::string wrong = writer.check_free(workload::Registers::kMissingKey);
   for (std::int64_t nth = 0; wrong.empty() && nth < kKeys + stored.keys / kStoredPerWrite; ++nth) {
     const std::string key = 'k' + std::to_string(has_own_keys ? nth : nth % kKeys);

@@ -84,7 +84,7 @@ TEST_CASE_FIXTURE(Systems, "seen failures: much data must cause no crash and no 
                                Needs{"python3"}) {
   system["max_value_bytes"] = 16;
   scenario["cluster"]["warm_up"] = 4;
-  CHECK(sweep("sizes.py {address}", "s.json --seeds 1") == 0);
+  CHECK(sweep("sizes.py {address} picky", "s.json --seeds 1") == 0);
   CHECK(sweep("sizes.py {address} collides", "s.json --seeds 1") == 1);
   CHECK((says("a value that nobody wrote") && says("max_writes")));
   CHECK(sweep("sizes.py {address} aborts", "s.json --seeds 1") == 1);

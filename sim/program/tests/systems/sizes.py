@@ -1,9 +1,9 @@
 """A store in memory for one node, with a limit on its values or its keys.
 
-    sizes.py ADDRESS [refuses|hangs|closes|mute|cuts|aborts|collides]
+    sizes.py ADDRESS [refuses|hangs|closes|mute|cuts|aborts|collides|picky]
 
 It is sound without a limit, and with the first three. With `mute`, no read of over 64 KiB is
-answered, as if the client's buffer were too small.
+answered, as if the client's buffer were too small. `picky` takes only the keys in the manual.
 """
 import os
 import sys
@@ -32,6 +32,8 @@ def put(key: str, value: str) -> Reply:
     if LIMIT == "closes" and len(value) > LONGEST_VALUE:
         sys.exit()  # only this thread
     if LIMIT == "aborts" and len(values) == MOST_KEYS:
+        os.abort()
+    if LIMIT == "picky" and not key.lstrip("/").startswith(("k", "data")):
         os.abort()
     values[key] = value[:LONGEST_VALUE] if LIMIT == "cuts" else value
     return 200, ""
