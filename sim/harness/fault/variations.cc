@@ -19,7 +19,7 @@ std::uint64_t variations_on(const Scenario& scenario, std::uint64_t seed) {
 }
 
 const Scenario& varied(const Scenario& scenario, std::uint64_t on, Scenario& storage) {
-  if (scenario.variations.empty()) return scenario;
+  if (scenario.variations.empty()) return scenario;  // NOLINT: it spares a copy
   // Copying the variations would cost as much as a short run. A new member fails to compile here.
   const auto& [file, about, elects, seed, cluster, network, disk, clock, workload, faults,
                random_faults, recover_within_ms, restart_all_after_ms, expect, time_scale_ms,

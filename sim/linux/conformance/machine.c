@@ -78,7 +78,7 @@ static void ids(void) {
   SEE(waitid(P_PID, child, &info, WEXITED | WNOWAIT) + info.si_code * 100 + info.si_status);
   SEE(status_of(child));
   SEE(waitid(P_ALL, 0, &info, WEXITED));
-  if ((child = vfork()) == 0) _exit(4);
+  if ((child = vfork()) == 0) _exit(4);  // NOLINT: this call is under test
   SEE(status_of(child));
 }
 
