@@ -287,7 +287,9 @@ bool Wal::begin_with(const RecordView& record, ByteCount end, Reading& reading) 
   // The records that it keeps were dropped: for a newer snapshot, or since one of them is broken.
   const bool lacks_head = note->starts_at < begin_;
   const bool needs_no_head = begin_ == found_mark_.covered_below && note->follows_at >= begin_;
-  if (lacks_head && !needs_no_head && reading.at >= found_mark_.search_below) return false;
+  // Once an older one has done without them, passing over this one would break the log.
+  if (lacks_head && !needs_no_head && reading.gap && reading.at >= found_mark_.search_below)
+    return false;
   std::uint32_t crc = 0;
   for (const StoredSnapshot::Chunk& chunk : partial_.chunks) crc = crc32(bytes_of(chunk), crc);
   if (crc != id->crc) return false;

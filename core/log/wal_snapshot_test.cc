@@ -303,6 +303,17 @@ TEST_CASE("wal snapshot: without a mark, a break in what it stands for loses not
   CHECK(tell(Wal::recover(file, found, wal.begin())) == "0 |");
 }
 
+TEST_CASE("wal snapshot: later ones can be read, although the log keeps a break that was passed") {
+  const Wal wal = log_of("a b c d e s3/0 x");
+  Bytes file = bytes_of(log_of("a b c d e s3/0 x g2 <5"));
+  file[wal.begin_of(Lsn(6)).value()] ^= 1;
+  WalRecovery found;
+  Wal read = Wal::recover(file, found, {}, SyncMark::none(ByteCount(file.size())));
+  write(read, "f s4/1 s5/2 g");
+  CHECK(tell(Wal::recover(bytes_of(read), found, {}, read.mark({}))) == "5 | f g | 5");
+  CHECK_FALSE(found.is_corrupt);
+}
+
 TEST_CASE("wal snapshot: a cut back to it, heals what is damaged before it") {
   const Wal wal = log_of("a b c d e s4/2 drop <4 f");
   Bytes file = bytes_of(wal);
