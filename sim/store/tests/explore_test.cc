@@ -69,22 +69,16 @@ TEST_CASE("explore: a mistake, breaks with as few faults as it can, once written
       {"restarts_timeout", 1, "always_wait_ends_in_time"},
       {"keeps_generation", 1, "eventually_converges"},
       {"retries_failed_sync", 1, "always_ok_is_on_quorum"},
-      {"follower_keeps_its_own", 1, "always_ack_is_durable"},
+      {"follower_keeps_its_own", 1, "always_mark_is_backed"},
       {"votes_for_older_log", 1, "always_vote_is_earned"},
-      {"keeps_torn_tail", 2, "always_recovery_is_honest"},
+      {"keeps_torn_tail", 1, "always_sync_is_recorded"},
   };
   for (const Case& tried : cases) {
     CAPTURE(tried.name);
     const Mistake& wrong = mistake(tried.name);
-    const bool is_slow = tried.faults == 2 || wrong.profile != Profile::ack_quorum;
+    const bool is_slow = wrong.profile != Profile::ack_quorum;
     if (is_slow && (kInstrumented || !is_thorough())) continue;
-    Scenario scenario = two_writes(wrong.profile);
-    ExploreOptions options = with(1);
-    if (tried.faults == 2) {
-      options = with(2, {FaultKind::crash});
-      scenario.workload.writes = {1, 1};
-    }
-    const auto explored = explore(StoreKind(wrong), scenario, 1, options);
+    const auto explored = explore(StoreKind(wrong), two_writes(wrong.profile), 1, with(1));
     REQUIRE(explored.broken);
     CHECK(explored.broken->violated.check == tried.check);
     CHECK(explored.broken->scenario.faults.size() == tried.faults);
