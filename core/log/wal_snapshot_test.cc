@@ -312,6 +312,9 @@ TEST_CASE("wal snapshot: later ones can be read, although the log keeps a break 
   write(read, "f s4/1 s5/2 g");
   CHECK(tell(Wal::recover(bytes_of(read), found, {}, read.mark({}))) == "5 | f g | 5");
   CHECK_FALSE(found.is_corrupt);
+  const ByteCount end = write(read, "drop").end();
+  write(read, "<6").forget_unwritten(end);  // as after a full disk, which reads the file again
+  CHECK(tell(read) == "5 | f g | 5");
 }
 
 TEST_CASE("wal snapshot: a cut back to it, heals what is damaged before it") {
