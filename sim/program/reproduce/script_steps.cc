@@ -458,8 +458,11 @@ class StepWriter {
     for (const RecordedRun::Change& loss : recorded_.changes) {
       if (loss.kind != RecordedRun::Change::Kind::power_loss) continue;
       if (steps_.disk.empty()) steps_.disk = kDataOfScript;
-      for (const char* const folder : {"/var/log", "/var/tmp", "/var/lib"})
+      for (const std::string folder : {"/var/log", "/var/tmp", "/var/lib"}) {
+        // A disk there would hide the project, whose changes are stored in the data folder.
+        if (system_.project && (system_.project->folder + '/').starts_with(folder + '/')) continue;
         if (has(folder, loss) && !has(std::string(kDataFolder), loss)) steps_.disk = folder;
+      }
     }
   }
 

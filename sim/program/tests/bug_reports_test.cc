@@ -28,8 +28,8 @@ class BugReports : public Programs {
   static bool can_run_scripts() {
     return has_system_tools({"ip", "strace", "pkill"}) && can_make_namespaces();
   }
-  void report() {
-    REQUIRE(run("$Q replay s.json --system system.json --report bug.md --tries 1") == 1);
+  void report(const std::string& system = "system.json") {
+    REQUIRE(run("$Q replay s.json --system " + system + " --report bug.md --tries 1") == 1);
     REQUIRE_MESSAGE(!text_of("bug.repro.sh").empty(), out);
   }
   bool reports(const std::string& part) const {
@@ -285,6 +285,26 @@ TEST_CASE_FIXTURE(BugReports,
   CHECK((script_shows_it() && needs_root()));
   CHECK(run("sed -i 's/flush=True)/&; os.fsync(log)/' server.py; bash bug.repro.sh") == 0);
   CHECK(text_of("n1/log") + text_of("starts") == "old\nold\n");
+}
+
+TEST_CASE_FIXTURE(BugReports, "bug reports: a script's disk holds the files of a project in /var") {
+  const bool has_clients = has_system_tools({"curl", "python3"});
+  if (!can_run_scripts() || !has_clients || !can_mount_images()) return;
+  write("server.py", kLogServer);
+  write("system.json", R"({"project": ".", "nodes": 1, "run": "/usr/bin/python3 ./server.py",
+      "warm_up_ms": 100, "promises": "keeps_writes", "recover_within_ms": 1000, "client": {
+      "write": "PUT http://{address}:8080/{key} {value}",
+      "read": "GET http://{address}:8080/{key}"}})");
+  SUBCASE("which writes within itself") {}
+  SUBCASE("which writes elsewhere") {
+    REQUIRE(run(R"(sed -i 's,"log","/var/log/quorate_test",' server.py)") == 0);
+  }
+  const TempFolder project("quorate_project", "/var/tmp");
+  REQUIRE(run("sed -i 's/file=log/&, flush=True/' server.py; mv server.py system.json " +
+              project.path()) == 0);
+  write_scenario(kPowerLoss);
+  report(project.path_of("system.json"));
+  CHECK((script_shows_it() && needs_root()));
 }
 
 TEST_CASE_FIXTURE(BugReports, "bug reports: the read between a kill and a power loss is a step") {
