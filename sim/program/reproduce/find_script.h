@@ -12,7 +12,8 @@
 // - if `files` names a path in a folder that the machine lacks, such as `/app`;
 // - if the script would contain a secret;
 // - if none of the scripts worked. That happens if the path `/data` is hard-coded in the program,
-//   or if the power loss must affect `/tmp`, or two folders such as `/data` and `/var/lib`.
+//   or if the power loss must affect `/tmp`, or two folders such as `/data` and `/var/lib`, or
+//   if the program lies in `/var/lib`, and makes files there that are outside its project.
 #pragma once
 
 #include "reports/text/bug_report.h"
