@@ -14,6 +14,7 @@ subdir('tests')
 
 # A library of its own, so that a changed scenario compiles nothing else.
 built_in_scenarios = static_library('scenarios', kwargs: cold, include_directories: root,
+  dependencies: standard_dep,
   sources: custom_target(output: 'built_in_scenarios.cc', depfile: 'built_in_scenarios.d',
     command: [find_program('embed_scenarios'), meson.project_source_root() / 'scenarios',
               '@OUTPUT@', '@DEPFILE@']))

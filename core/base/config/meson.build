@@ -25,8 +25,7 @@ if get_option('b_pgo') == 'use'
   flags += ['-fprofile-correction', '-fprofile-partial-training', '-Wno-missing-profile',
             '-Wno-coverage-mismatch']
 endif
-standard = '-std=c++23'
-add_project_arguments(standard, cpp.get_supported_arguments(flags), language: 'cpp')
+add_project_arguments(cpp.get_supported_arguments(flags), language: 'cpp')
 
 # __FILE__ names a file from the root of the tree, so that the binary does not depend on where the
 # tree is. Meson names files from the build folder, and in a unit puts that folder before them.
@@ -39,10 +38,10 @@ foreach prefix : [build_to_source, meson.global_build_root() / build_to_source]
 endforeach
 # The user's flags override those of the project, but not those of a dependency. They may name the
 # older standard of the user's own code, as CMAKE_CXX_FLAGS does.
-own_standard = ' '.join(get_option('cpp_args')).contains('-std=') ? [standard] : []
+standard_dep = declare_dependency(compile_args: '-std=c++23')
 # What every library is compiled with.
-common_dep = declare_dependency(include_directories: root, compile_args: prefix_maps + own_standard,
-  dependencies: libdeflate_dep)
+common_dep = declare_dependency(include_directories: root, compile_args: prefix_maps,
+  dependencies: [standard_dep, libdeflate_dep])
 
 # How much effort the compiler spends on a library: `hot` code runs at each step of a run, `warm`
 # code waits for the system or reads large files, and `cold` code runs a few times in a run. The
