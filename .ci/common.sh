@@ -22,16 +22,15 @@ slots=$(($(nproc) + 1))
 # clang must use the standard library of the default GCC, which need not be Debian's.
 clang="clang++-22 --gcc-install-dir=$(dirname "$(g++ -print-libgcc-file-name)")"
 
-# What both need, besides the tools of .ci/toolchain: for the build, the sanitizers (llvm has
+# What both need, besides what sim/setup and .ci/toolchain install: for the sanitizers (llvm has
 # their symbolizer), the linters, and the tests, each of which is skipped without its program.
-packages=(g++ meson ninja-build pkgconf doctest-dev nlohmann-json3-dev libcli11-dev libdeflate-dev
-  libpcre2-dev clang-22 llvm-22 libclang-rt-22-dev
+packages=(clang-22 llvm-22 libclang-rt-22-dev
   git clang-format clang-tidy-22 flake8 mypy shellcheck golang-go
   default-jdk-headless python3 etcd-server redis-server redis-tools libraft-dev libuv1-dev gdb
-  libpq-dev libmariadb-dev golang-etcd-server-dev dpkg-dev postgresql-15 e2fsprogs
+  libpq-dev libmariadb-dev golang-etcd-server-dev postgresql-15 e2fsprogs
   libgtest-dev chromium groff-base iproute2 procps python3-venv python3-pytest rustc cargo
-  catch2 junit5 python3-pytest-cov python3-pytest-xdist libarchive-dev nettle-dev busybox-static
-  zstd strace curl nginx haproxy tini make libdw-dev)
+  catch2 junit5 python3-pytest-cov python3-pytest-xdist python3-yaml busybox-static
+  zstd strace curl nginx haproxy tini make jq)
 
 # attempt NAME COMMAND...: one line for the step, and the end of what it printed if it fails. A
 # command that lacks something exits with 77, and says why. Sets `outcome`.
@@ -102,9 +101,10 @@ finish() {
   cat "$log/meanwhile"
 }
 
-# install_missing [PACKAGE...]: these, and those of both scripts.
+# install_missing [PACKAGE...]: these, those of both scripts, and those of the build.
 install_missing() {
   local missing=() package root=()
+  sim/setup --no-build
   for package in "${packages[@]}" "$@"; do
     dpkg-query -W -f='${db:Status-Status}\n' "$package" 2>/dev/null | grep -qx installed ||
       missing+=("$package")

@@ -17,11 +17,11 @@ jobs:
     steps:
       - name: Install git, without which the checkout has no history
         run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git
-      - uses: actions/checkout@v6
+      - uses: actions/checkout@v7
         with: {fetch-depth: 0, persist-credentials: false}  # .ci/lint needs the history
-      - uses: mamba-org/setup-micromamba@v2
+      - uses: mamba-org/setup-micromamba@v3
         with: {init-shell: none}
-      - run: .ci/toolchain
+      - run: .ci/toolchain /usr/local
       - name: Build, test and lint
         run: |
           git config --system --add safe.directory "$PWD"
@@ -40,13 +40,13 @@ jobs:
       # zstd.
       - name: Install git for the checkout's history, and zstd for the cache
         run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git zstd
-      - uses: actions/checkout@v6
+      - uses: actions/checkout@v7
         with: {fetch-depth: 0, persist-credentials: false}
-      - uses: mamba-org/setup-micromamba@v2
+      - uses: mamba-org/setup-micromamba@v3
         with: {init-shell: none}
-      - run: .ci/toolchain
+      - run: .ci/toolchain /usr/local
       - name: Fetch the list of what has passed
-        uses: actions/cache/restore@v5
+        uses: actions/cache/restore@v6
         id: ledger
         with:
           path: build-ci/nightly.tsv
@@ -56,7 +56,7 @@ jobs:
         run: |
           git config --system --add safe.directory "$PWD"
           bash .ci/nightly --until '5 hours'
-      - uses: actions/cache/save@v5
+      - uses: actions/cache/save@v6
         if: always()
         with: {path: build-ci/nightly.tsv, key: "${{ steps.ledger.outputs.cache-primary-key }}"}
       - uses: actions/upload-artifact@v7
@@ -70,29 +70,23 @@ jobs:
     container: debian:12
     timeout-minutes: 90
     steps:
-      - name: Install the build's packages
-        run: |
-          apt-get update
-          apt-get install -y --no-install-recommends ca-certificates git dpkg-dev g++ meson \
-            ninja-build pkgconf doctest-dev nlohmann-json3-dev libcli11-dev libdeflate-dev \
-            libpcre2-dev libarchive-dev nettle-dev libdw-dev
-      - uses: actions/checkout@v6
+      - name: Install git, since the package takes its date from the commit
+        run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git
+      - uses: actions/checkout@v7
         with: {persist-credentials: false}
-      - uses: mamba-org/setup-micromamba@v2
+      - uses: mamba-org/setup-micromamba@v3
         with: {init-shell: none}
-      - run: .ci/toolchain
       - name: Build the Debian package
         run: |
           git config --system --add safe.directory "$PWD"
-          meson setup build
           grep -qF "version: '${GITHUB_REF_NAME#v}'" meson.build ||
             { echo "The tag $GITHUB_REF_NAME is not the version in meson.build."; exit 1; }
+          sim/setup
           meson compile -C build deb
           install -D -m 644 -t dist build/quorate_*.deb
       - name: Build the static program
         run: |
-          meson configure build -Dprefer_static=true
-          meson compile -C build quorate
+          sim/setup -Dprefer_static=true
           build/sim/cli/quorate sweep scenarios/*.json --seeds 20
           sim/cli/list_licences build/sim/cli/quorate >build/sim/cli/LICENSE
           tar -czf dist/quorate-static-x86_64.tar.gz -C build/sim/cli LICENSE quorate

@@ -2,10 +2,12 @@
 
 outside_test.py BUILD [unittest's arguments]
 """
+import itertools
 import json
 import os
 import pathlib
 import re
+import shlex
 import shutil
 import socket
 import subprocess
@@ -62,6 +64,18 @@ class Outside(unittest.TestCase):
         package = next(cls.root.rglob("quorate.pc"))
         os.environ.update(PKG_CONFIG_PATH=str(package.parent), CMAKE_PREFIX_PATH=str(prefix))
         os.environ.pop("MALLOC_PERTURB_", None)
+        cls.use_gcc_of_build()
+
+    @classmethod
+    def use_gcc_of_build(cls):
+        """The library needs the libstdc++ of its own GCC, which need not be the system's g++."""
+        words = shlex.split(json.loads((BUILD / "compile_commands.json").read_text())[0]["command"])
+        compiler = list(itertools.takewhile(lambda word: not word.startswith("-"), words))[-1]
+        if pathlib.Path(compiler).name.startswith("g++"):
+            (cls.root / "tools").mkdir()
+            for name in "g++", "c++":
+                (cls.root / "tools" / name).symlink_to(shutil.which(compiler))
+            os.environ["PATH"] = f"{cls.root / 'tools'}:{os.environ['PATH']}"
 
     def setUp(self):
         self.folder = pathlib.Path(tempfile.mkdtemp(dir=self.root))
