@@ -22,7 +22,7 @@ namespace quorate::sim {
 
 namespace {
 
-// The lesson's, in its order; then the book's, and a swarm of each profile.
+// The lesson's; then the book's, and a swarm of each profile.
 constexpr std::string_view kFirstScenarios[] = {"five_records",
                                                 "slow_ack_500ms",
                                                 "four_followers_one_down",
@@ -36,7 +36,7 @@ constexpr std::string_view kFirstScenarios[] = {"five_records",
                                                 "general_swarm",
                                                 "elected_swarm"};
 
-// The mistakes of the lesson and the book, in the order of sim/docs/lesson.md.
+// The mistakes of the lesson and the book, which sim/docs/lesson.md shows.
 constexpr std::string_view kFirstMistakes[] = {"ok_before_quorum",
                                                "quorum_is_one",
                                                "quorum_is_all",

@@ -2,9 +2,10 @@
 end_to_end_tests += {'sim/program/tests': [
   'aftermath', 'applications', 'assertions', 'bench', 'bug_reports', 'catch_ups', 'causes',
   'choices', 'clients', 'compose', 'compose_values', 'containers', 'crashes', 'disks', 'drafts',
-  'drills', 'elsewhere', 'env_files', 'examples', 'fault_effects', 'first_runs', 'first_starts',
-  'generated_systems', 'hangs', 'holds', 'http', 'image_archives', 'init', 'inside', 'job_queues',
-  'kept_snapshot', 'known', 'limits', 'lives', 'log_lines', 'lost_processes', 'migration', 'onboarding',
+  'drills', 'elsewhere', 'env_files', 'examples', 'exercise', 'fault_effects', 'first_runs',
+  'first_starts', 'generated_systems', 'hangs', 'holds', 'http', 'image_archives', 'init', 'inside',
+  'job_queues', 'kept_snapshot', 'known', 'limits', 'lives', 'log_lines', 'lost_processes',
+  'migration', 'onboarding',
   'own_checks', 'own_solution', 'own_store', 'packs', 'printed_commands', 'program_format', 'programs',
   'projects', 'read_backs', 'real', 'recovery', 'replicas', 'request_kinds', 'results', 'roles',
   'runtimes', 'sabotage', 'screens', 'searches', 'seen_failures', 'shrinks', 'sites', 'starts',

@@ -1,4 +1,4 @@
-// The recipe of sim/docs/store/own_solution.md, with the files that the page shows.
+// Scenarios as a student might write them, for the example lesson.c and variants of it.
 #include <doctest/doctest.h>
 
 #include "sim/program/tests/programs_fixture.h"
@@ -13,13 +13,18 @@ class Student : public Programs {
     copy_example("lesson.c");
     REQUIRE(run("sed -i '" + edit + "' lesson.c") == 0);
     compile("repl", "lesson.c");
-    const std::string page = text_of(QUORATE_SOURCE_ROOT "/sim/docs/store/own_solution.md");
-    const std::string opening = "```json\n";
-    std::size_t at = 0;
-    for (const char* file : {"system.json", "waits.json", "leader_lost.json"}) {
-      at = page.find(opening, at) + opening.size();
-      write(file, page.substr(at, page.find("```", at) - at));
-    }
+    write("system.json", R"({"run": "./repl follower {address:1}",
+      "node-1": {"run": "./repl leader"}, "client": "resp://{address}:6379", "max_clients": 1,
+      "max_value_bytes": 16, "failover_ms": 100,
+      "promises": ["keeps_writes", "survives_minority"]})");
+    write("waits.json", R"({"network": {"delay_ms": 10},
+      "workload": {"writes": 10, "think_ms": 100},
+      "expect": {"write_ms": {"min": 40, "max": 10000}}})");
+    write("leader_lost.json", R"({"workload": {"writes": 10, "think_ms": 20}, "faults": [
+      {"fault": "partition", "node": "node-1", "for_ms": 10000,
+       "after": {"node": "node-1", "did": "reply", "nth": 3}},
+      {"fault": "crash", "node": "node-1",
+       "after": {"node": "node-1", "did": "reply", "nth": 4, "wait_ms": 5}}]})");
   }
   int sweep(const std::string& scenario) {
     return run("$Q sweep system.json --seeds 5 " + scenario);
