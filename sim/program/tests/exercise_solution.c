@@ -26,6 +26,8 @@ enum mistake {
   OK_AT_TIMEOUT,
   TIMEOUT_RESTARTS,
   SUBTRACTS_TIME_TWICE,
+  REUSES_LSN,
+  FORGETS_VALUES,
 };
 #ifndef MISTAKE
 #define MISTAKE NONE
@@ -136,13 +138,15 @@ static void set(int client, const char* key, const char* value) {
   record->crc = crc_of(record);
   append(record);
   ship_to_all();
-  dprintf(client, makes(OK_BEFORE_QUORUM) || wait_for_quorum() ? "+OK\r\n" : "-TIMEOUT\r\n");
+  const int is_ok = makes(OK_BEFORE_QUORUM) || wait_for_quorum();
+  if (!is_ok && makes(REUSES_LSN)) --last_lsn;
+  dprintf(client, is_ok ? "+OK\r\n" : "-TIMEOUT\r\n");
 }
 
 static void get(int client, const char* key) {
   uint64_t lsn = last_lsn;
   while (lsn > 0 && strcmp(records[lsn].key, key) != 0) --lsn;
-  if (lsn == 0)
+  if (lsn == 0 || makes(FORGETS_VALUES))
     dprintf(client, "$-1\r\n");
   else
     dprintf(client, "$%zu\r\n%s\r\n", strlen(records[lsn].value), records[lsn].value);

@@ -38,7 +38,8 @@ class Teacher : public Programs {
 TEST_CASE_FIXTURE(Teacher, "exercise: a correct solution passes, without a warning") {
   build(".", "NONE");
   CHECK(follow("## Grade one") == 0);
-  CHECK(out.ends_with("passed: 120 runs of 12 scenarios, no violation in system.json\n"));
+  CHECK(out.ends_with("passed: 140 runs of 14 scenarios, no violation in system.json\n"));
+  CHECK(run("$Q sweep system.json mistakes --seeds 100") == 0);  // some of these let a client idle
 }
 
 TEST_CASE_FIXTURE(Teacher, "exercise: a quorum that is too small gets the page's report") {
@@ -50,6 +51,7 @@ TEST_CASE_FIXTURE(Teacher, "exercise: a quorum that is too small gets the page's
 TEST_CASE_FIXTURE(Teacher,
                   "exercise: the first scenario that fails names the mistake" * Needs{"jq"}) {
   const std::map<std::string, std::string> scenarios{
+      {"FORGETS_VALUES", "00_fails_without_faults"},
       {"SUBTRACTS_TIME_TWICE", "01_timeout_too_short"},
       {"OK_BEFORE_QUORUM", "02_ok_before_quorum"},
       {"QUORUM_IS_HALF", "03_quorum_below_2_of_2"},
@@ -62,7 +64,8 @@ TEST_CASE_FIXTURE(Teacher,
       {"COUNTS_DUPLICATES", "09_counts_follower_twice"},
       {"NO_TIMEOUT", "10_no_timeout"},
       {"OK_AT_TIMEOUT", "11_ok_at_timeout"},
-      {"TIMEOUT_RESTARTS", "12_timeout_restarts"}};
+      {"TIMEOUT_RESTARTS", "12_timeout_restarts"},
+      {"REUSES_LSN", "13_reuses_lsn_after_timeout"}};
   for (const auto& [mistake, scenario] : scenarios) build("solutions/" + mistake, mistake);
   build("solutions/NONE", "NONE");
   REQUIRE(run("mkdir 'solutions/no program'") == 0);
