@@ -552,9 +552,15 @@ bool Network::send_datagram(Socket& socket, const Endpoint& to, std::string byte
     delay == Duration() ? receive_datagram(flying) : fly(delay);
     return true;
   }
-  if (hooks_.links->blocked_until(socket.machine, machine) > agenda_->now) return true;
-  flying.ticket = enter_link(socket.machine, machine, flying.datagram.bytes);
-  const std::vector<Duration> delays = hooks_.links->datagram_delays(socket.machine, machine);
+  // A datagram for a blocked link never enters it, so it triggers no fault and makes no draw.
+  std::vector<Duration> delays;
+  if (hooks_.links->blocked_until(socket.machine, machine) <= agenda_->now) {
+    flying.ticket = enter_link(socket.machine, machine, flying.datagram.bytes);
+    delays = hooks_.links->datagram_delays(socket.machine, machine);
+  } else if (hooks_.trace->is_traced) {
+    flying.ticket = hooks_.trace->note_message(socket.machine, machine, flying.datagram.bytes,
+                                               /*is_damaged=*/false);
+  }
   if (delays.empty() && flying.ticket != 0) hooks_.trace->carried(flying.ticket, false, false);
   for (const Duration delay : delays) fly(delay);
   return true;

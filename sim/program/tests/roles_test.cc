@@ -10,6 +10,11 @@ struct Deployment : Programs {
     write("s.json", R"({"about": "A test.")" + scenario + '}');
     return run("$Q replay s.json system.json --trace");
   }
+  int lines_with(const std::string& part) const {
+    int count = 0;
+    for (std::size_t at = 0; (at = out.find(part, at)) != std::string::npos; ++at) ++count;
+    return count;
+  }
   bool lacks(const std::string& part) const { return out.find(part) == std::string::npos; }
 
   // `./node` listens after a second. `./node ADDRESS` exits with 0 if it can connect, and stays if
@@ -117,11 +122,16 @@ TEST_CASE_FIXTURE(Deployment,
   CHECK(seen(R"(, "network": {"twice_percent": 20})") == " repeated complete");
   CHECK(seen(R"(, "network": {"lost_percent": 20})").empty());
   CHECK(seen(R"(, "network": {"lost_percent": 20})", R"("without": "drop")") == " complete");
-  for (const std::string fault : {"drop", "partition"})
+  for (const std::string fault : {"drop", "partition"}) {
+    CAPTURE(fault);
     CHECK(seen("", "",
                R"(, {"at_ms": 10, "for_ms": 50, "node": "a", "peer": "b", "fault": ")" + fault +
                    "\"}")
               .empty());
+    REQUIRE(run("$Q replay s.json system.json --trace --show messages") == 0);
+    CHECK(lines_with("a-1: sends to b-1") == 100);
+    CHECK(lines_with("b-1: never gets from a-1") + lines_with("b-1: receives from a-1") == 100);
+  }
 }
 
 TEST_CASE_FIXTURE(Deployment, "roles: a compose file is refused with a pointer to them") {
