@@ -349,12 +349,14 @@ bool Storyteller::may_matter(const DistinctLines::Line& line) const {
 }
 
 // A repeated line is shown where its series began. But if it was last printed with the wrong reply,
-// as in a log of requests, it belongs there.
-const RunEvent& Storyteller::shown_occurrence(const DistinctLines::Line& line) const {
+// as in a log of requests, it belongs there. Then the row is about that one request, and a count
+// would suggest that it was answered several times.
+Storyteller::Row Storyteller::row_of(const DistinctLines::Line& line) const {
   const RunEvent *const last = recent(line.last), *const reply = recent(wrong_reply_);
   const bool is_of_reply = last != nullptr && reply != nullptr && last->party == reply->party &&
                            last->step == reply->step;
-  return is_of_reply && last->is_logged ? *last : line.event;
+  if (is_of_reply && last->is_logged) return {*last};
+  return {line.event, line.event.is_logged || is_stall_ ? line.count_text() : ""};
 }
 
 // Returns the wanted lines: first those of the named nodes, and each from one node only.
@@ -368,8 +370,7 @@ Storyteller::Rows Storyteller::printed(Predicate is_wanted) const {
   for (const DistinctLines::Line* const line : lines)
     if (is_wanted(*line) && may_matter(*line) &&
         told.insert(lines_.shape_of(line->event.words())).second)
-      rows.push_back(
-          {shown_occurrence(*line), line->event.is_logged || is_stall_ ? line->count_text() : ""});
+      rows.push_back(row_of(*line));
   return rows;
 }
 

@@ -81,7 +81,7 @@ class Storyteller {
   Rows trail(const std::vector<reports::Clue>& on_disks) const;
   bool is_long_after_faults(const RunEvent& event) const;
   bool may_matter(const DistinctLines::Line& line) const;
-  const RunEvent& shown_occurrence(const DistinctLines::Line& line) const;
+  Row row_of(const DistinctLines::Line& line) const;
   template <class Predicate>
   Rows printed(Predicate is_wanted) const;
   Rows ranked(Rows taken, const std::vector<reports::Clue>& on_disks, int rounds) const;

@@ -104,7 +104,8 @@ TEST_CASE_FIXTURE(Run, "story: a program's words qualify, but no banner and no b
   CHECK(story.nodes[1].last_line == R"("rejected append at 9" (5,000 times))");
 }
 
-TEST_CASE_FIXTURE(Run, "story: a repeated line that comes with the wrong reply is shown there") {
+TEST_CASE_FIXTURE(Run,
+                  "story: a repeated line that comes with the wrong reply is shown there, once") {
   ask(1, "SET", "c1.0");
   add(fault, 0, "cut");
   for (const char* line : {"GET 404", "no peer", "no peer"}) print(2, line);
@@ -114,7 +115,7 @@ TEST_CASE_FIXTURE(Run, "story: a repeated line that comes with the wrong reply i
   add(receive, kFirstClient).cause = turn + 1;
   then(answer, kFirstClient, "gets nothing").request = 2;
   violated = {"always_linearizable", "", "", {}, {0, 1}};
-  CHECK(contains_any(tell(), {"cut; no peer (2 times); GET 404 (2 times)"}));
+  CHECK(contains_any(tell(), {"cut; no peer (2 times); GET 404; gets nothing"}));
 }
 
 TEST_CASE_FIXTURE(Run, "story: many faults leave room for each later kind of row") {
