@@ -30,7 +30,7 @@ packages=(clang-22 llvm-22 libclang-rt-22-dev
   libpq-dev libmariadb-dev golang-etcd-server-dev postgresql-15 e2fsprogs
   libgtest-dev chromium groff-base iproute2 procps python3-venv python3-pytest rustc cargo
   catch2 junit5 python3-pytest-cov python3-pytest-xdist python3-yaml busybox-static
-  zstd strace curl nginx haproxy tini make jq)
+  zstd strace curl nginx haproxy tini make jq librsvg2-bin)
 
 # attempt NAME COMMAND...: one line for the step, and the end of what it printed if it fails. A
 # command that lacks something exits with 77, and says why. Sets `outcome`.

@@ -64,10 +64,10 @@ struct Diagram {
   std::size_t left_out = 0;  // steps
 };
 
-// Writes a picture that stands by itself, with title and style.
+// Writes a picture that stands by itself, with its title, and with literal colours on white.
 void write_svg(std::ostream& out, const Diagram& diagram);
 
-// Returns an <svg> element without title and style, for a page that has both.
+// Returns an <svg> element without a title, for a page that defines the colours of colours.css.
 std::string inline_svg(const Diagram& diagram);
 
 }  // namespace quorate::reports

@@ -1,7 +1,7 @@
 # reports/page: a run as an HTML page or an SVG diagram, and a sweep as an HTML page.
 reports_page_sources = files(
-  'diagram.cc', 'diagram_layout.cc', 'failed_test_page.cc', 'index_page.cc', 'outline.cc',
-  'page.cc', 'request_links.cc', 'run_diagram.cc', 'step_choice.cc', 'steps.cc')
+  'diagram.cc', 'diagram_layout.cc', 'diagram_style.cc', 'failed_test_page.cc', 'index_page.cc',
+  'outline.cc', 'page.cc', 'request_links.cc', 'run_diagram.cc', 'step_choice.cc', 'steps.cc')
 
 # The page's files are compiled in. Each script stands on those before it.
 page_scripts = []
@@ -11,7 +11,7 @@ foreach name : ['run', 'place', 'paths', 'timeline', 'painter', 'cycle', 'panels
 endforeach
 page_texts = {'markup': fs.read('page.html'), 'scripts': '\n'.join(page_scripts),
               'copy': fs.read('copy.js')}
-foreach name : ['colours', 'diagram', 'index', 'page']
+foreach name : ['colours', 'index', 'page']
   page_texts += {name: fs.read(name + '.css')}
 endforeach
 configure_file(input: 'page_files.h.in', output: 'page_files.h', configuration: page_texts)

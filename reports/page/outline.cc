@@ -29,15 +29,16 @@ class Outliner {
     if (all.size() <= kMostSteps && fits_(all, Room::laptop)) return all;
     if (chosen_.size() > kMostLandmarks || !fits_(chosen_, Room::slide)) return {};
     std::map<Rank, std::vector<Episode>> ranked;
-    for (Episode& episode : distinct(find_episodes()))
+    for (Episode& episode : distinct(find_episodes())) {
+      if (episode.winner != Page::kNoLane) take_outcome_of(episode);
       if (auto& same = ranked[rank_of(episode)]; same.size() < kMostEpisodes)
         same.push_back(std::move(episode));
+    }
     std::vector<const Episode*> requests;
     for (const auto& [rank, episodes] : ranked) {
       if (rank == Rank::of_nodes) take_in_turns({episodes.rbegin(), episodes.rend()});
       for (const Episode& episode : episodes)
-        if (take(episode.main, Room::slide, episode.answer) && episode.answer != 0)
-          requests.push_back(&episode);
+        if (take(episode.main, Room::slide) && episode.answer != 0) requests.push_back(&episode);
     }
     for (const Episode* request : requests) take(request->details, Room::laptop);
     if (chosen_.empty()) return {};
@@ -48,7 +49,8 @@ class Outliner {
   struct Episode {
     Steps main, details;
     std::uint64_t answer = 0;
-    bool is_plain = false;  // a request that is neither harmed nor the first under a fault
+    int winner = Page::kNoLane;  // the node that replaces the leader in it
+    bool is_plain = false;       // a request that is neither harmed nor the first under a fault
   };
   // The order in which episodes get room.
   enum class Rank : std::uint8_t { request, of_nodes, after_last_answer, plain_request };
@@ -76,6 +78,14 @@ class Outliner {
     }
   }
 
+  // An election ends with the winner's last note, such as that it now serves clients.
+  void take_outcome_of(const Episode& election) {
+    const auto last = std::find_if(election.main.rbegin(), election.main.rend(), [&](auto step) {
+      return steps_.event(step).type == "note" && steps_.event(step).lane == election.winner;
+    });
+    if (last != election.main.rend()) take({*last}, Room::slide);
+  }
+
   // A main note comes with the message that has caused it.
   void add_step(std::uint64_t step, Episode& episode) const {
     const Page::Event& event = steps_.event(step);
@@ -97,6 +107,7 @@ class Outliner {
     std::vector<std::size_t> of_event;
     std::map<std::tuple<std::uint64_t, std::uint64_t, int>, std::size_t> roots;
     std::int64_t fault_until_us = -1;  // of the faults since the last request
+    int leader = Page::kNoLane;
     for (std::uint64_t n = steps_.first(); n < steps_.end(); ++n) {
       const Page::Event& event = steps_.event(n);
       if (event.request == 0 && steps_.has(event.cause)) {
@@ -113,6 +124,8 @@ class Outliner {
       if (event.type == "fault")
         fault_until_us = std::max(fault_until_us,
                                   event.lasts_us == 0 ? INT64_MAX : event.at_us + event.lasts_us);
+      if (event.term != 0 && std::exchange(leader, event.lane) != event.lane)
+        episode.winner = event.lane;
       if (event.type == "loss" || event.is_damaged) episode.is_plain = false;
       if (event.type == "answer") {
         episode.answer = n;
@@ -168,11 +181,10 @@ class Outliner {
     }
   }
 
-  // Takes all or none. Among them may be the reply that makes a note of `answer` needless.
-  bool take(const Steps& steps, Room room, std::uint64_t answer = 0) {
+  // Takes all or none.
+  bool take(const Steps& steps, Room room) {
     Steps more = chosen_;
     more.insert(steps.begin(), steps.end());
-    if (answer != 0 && answer != page_.focus && !steps_.is_notable(answer)) more.erase(answer);
     if (more.size() > kMostSteps || !fits_(more, room)) return false;
     chosen_ = std::move(more);
     return true;

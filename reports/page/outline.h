@@ -1,9 +1,9 @@
 // The choice of the steps that show a whole short run on one slide.
 //
 // Faults, restarts, elections and answers are always drawn. The other steps form episodes: all
-// that follows from one request, or from one timer. An episode is drawn with its main steps if
-// there is room, and a request with its details if there is more. Of a request that repeats an
-// earlier one, only the answer is drawn.
+// that follows from one request, or from one timer. The outcome of an election gets room first. An
+// episode is drawn with its main steps if there is room, and a request with its details if there is
+// more. Of a request that repeats an earlier one, only the answer is drawn.
 #pragma once
 
 #include <cstdint>

@@ -143,7 +143,7 @@ void write_html(std::ostream& out, const Page& page) {
   const std::size_t place = kPageMarkup.find(kPlace);
   std::string html(kPageMarkup.substr(0, place));
   html.replace(html.find(kFigures), kFigures.size(), figures_of(page));
-  html.append("<style>\n").append(kPageColours).append(kPageStyle).append(kDiagramStyle);
+  html.append("<style>\n").append(kPageColours).append(kPageStyle);
   html += "</style>\n";
   html +=
       "<script type=\"application/json\" id=\"data\">{\"head\":" + json_for_script(head_of(page));

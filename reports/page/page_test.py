@@ -357,7 +357,7 @@ class Rest(PageTest):
             self.show("replay", *run)
             self.assertEqual(browser.value("byId('verdict').getClientRects().length"), 1)
             self.assertTrue(self.is_in_sight("#story-rows .fault"))
-            self.assertGreaterEqual(browser.box("#story-diagram .name")["height"], 9)
+            self.assertGreaterEqual(browser.box("#story-diagram .heads text")["height"], 9)
             self.assertLessEqual(browser.value("document.documentElement.scrollWidth"), 390)
         browser.click('[data-view="steps"]')
         self.assertGreater(browser.value("byId('steps-diagram').scrollTop"), 0)

@@ -22,6 +22,11 @@ class StepChooser {
       std::set<std::uint64_t> more = with_earlier_arrows(*step);
       if (more != chosen_ && fits(more, Room::slide)) chosen_ = std::move(more);
     }
+    const std::set<std::uint64_t> drawn = chosen_;
+    for (auto step = drawn.rbegin(); step != drawn.rend(); ++step) {
+      std::set<std::uint64_t> more = with_lost_copies(*step);
+      if (more != chosen_ && fits(more, Room::slide)) chosen_ = std::move(more);
+    }
     return chosen_;
   }
 
@@ -67,6 +72,23 @@ class StepChooser {
       if (!steps_.is_notable(n) || steps_.event(n).is_routine || steps_.event(n).is_detail) break;
       more.insert(n);
       --wanted;
+    }
+    return more;
+  }
+
+  // Returns the chosen steps, and if this is a message, its copies for other receivers that were
+  // lost. Without them the sender would seem not to have tried.
+  std::set<std::uint64_t> with_lost_copies(std::uint64_t step) const {
+    std::set<std::uint64_t> more = chosen_;
+    const Page::Event& arrow = steps_.event(step);
+    if (arrow.type != "send") return more;
+    std::uint64_t n = step;
+    while (steps_.has(n - 1) && steps_.event(n - 1).step == arrow.step) --n;
+    for (; steps_.has(n) && steps_.event(n).step == arrow.step; ++n) {
+      const Page::Event& copy = steps_.event(n);
+      if (copy.type == "send" && copy.lane == arrow.lane && copy.label == arrow.label &&
+          steps_.link_of(n) != 0 && steps_.event(steps_.link_of(n)).type == "loss")
+        more.insert(n);
     }
     return more;
   }

@@ -17,8 +17,8 @@ enum class Room : std::uint8_t { laptop, slide };
 using StepsFit = std::function<bool(const std::set<std::uint64_t>&, Room)>;
 
 // Returns the steps that explain a failure: the needed faults, the rows of the ShortStory with
-// their messages, and as far as they fit, the messages that led to those. A short run is returned
-// whole.
+// their messages, and as far as they fit, the messages that led to those, and their lost copies. A
+// short run is returned whole.
 std::set<std::uint64_t> steps_of_story(const Page& page, const RunSteps& steps,
                                        const StepsFit& fits);
 

@@ -61,9 +61,20 @@ bool RunSteps::were_sent_together(std::uint64_t arrival, std::uint64_t other) co
   return send.type == "send" && send.lane == other_send.lane && send.step == other_send.step;
 }
 
+// A client may have to wait for its connection while the nodes greet each other. Returns `request`
+// if a request ends before any is sent, as in a history, which has no messages.
+std::uint64_t RunSteps::first_sending_from(std::uint64_t request) const {
+  for (std::uint64_t n = request; n < end() && event(n).type != "answer"; ++n) {
+    const bool is_of_client = event(n).lane >= static_cast<int>(page_.nodes);
+    if (event(n).type == "fault" || (event(n).type == "send" && is_of_client)) return n;
+  }
+  return request;
+}
+
 void RunSteps::find_start() {
   start_ = first();
   while (has(start_) && event(start_).type != "request" && event(start_).type != "fault") ++start_;
+  start_ = first_sending_from(start_);
   if (!has(start_) || first() > 1 || (has(page_.focus) && page_.focus < start_)) start_ = first();
   for (std::uint64_t n = first(); n < start_; ++n) entry(n).is_notable = false;
 }

@@ -21,8 +21,9 @@ class RunSteps {
   std::uint64_t first() const { return page_.first; }
   std::uint64_t end() const { return page_.first + entries_.size(); }
   bool has(std::uint64_t number) const { return number >= first() && number < end(); }
-  // Returns the first request or fault. The steps before it only get the cluster ready, and are not
-  // notable. Returns first() if the page lacks the run's beginning, or if the failure is earlier.
+  // Returns the sending of the first request, or the first fault. The steps before it only get the
+  // cluster ready, and are not notable. Returns first() if the page lacks the run's beginning, or
+  // if the failure is earlier.
   std::uint64_t start() const { return start_; }
 
   // Each of these requires has(number).
@@ -53,6 +54,7 @@ class RunSteps {
   Entry& entry(std::uint64_t number) { return entries_[number - first()]; }
   void join(std::uint64_t number, std::uint64_t other);
   bool were_sent_together(std::uint64_t arrival, std::uint64_t other) const;
+  std::uint64_t first_sending_from(std::uint64_t request) const;
   void find_start();
   void link_messages();
   void link_requests();

@@ -35,9 +35,10 @@ bool is_trouble(FactKind kind) {
 }
 
 // Whether a picture can tell the story without the fact: it is the work on each record, or an arrow
-// or a later fact implies it.
-bool is_detail(const Fact& fact) {
+// or a later fact implies it. That a node serves is the outcome of its election, if it had one.
+bool is_detail(const Fact& fact, Profile profile) {
   using enum FactKind;
+  if (fact.kind == serving && profile == Profile::replicated_log) return false;
   constexpr FactKind kDetails[] = {
       appended,      synced,     applied,     ack_counted, write_answered,   mark_learned,
       vote_counted,  vote_given, adopted,     serving,     reads_confirmed,  generation_entered,
@@ -242,7 +243,7 @@ void StoreCluster::record_turn(NodeId node) {
     note.text = narrate(fact, settings_.node.profile);
     note.caption = caption_of(fact, turn, note.text);
     if (is_shown_by_message(fact)) note.peer = fact.peer.value();
-    note.is_detail = is_detail(fact);
+    note.is_detail = is_detail(fact, settings_.node.profile);
     note.lesson = lesson_of(fact.kind);
     note.is_alarming = is_trouble(fact.kind);
     note.link_change = link_change_in(fact);

@@ -29,7 +29,8 @@ inline constexpr OutputKind kPage{
 inline constexpr OutputKind kPages{"--pages", kPage.noun, kPage.beginning};
 inline constexpr OutputKind kPicture{
     "--picture", "a picture that quorate wrote",
-    R"(^<svg [^>]*>\n<title>[^<]*</title>\n<style>\n.{0,500}(--paper:|\.n \{ paint-order:))"};
+    R"(^<svg [^>]*>\n<title>[^<]*</title>\n)"
+    R"((<!-- Drawn by quorate\. -->|<style>\n.{0,500}(--paper:|\.n \{ paint-order:)))"};
 // The first line may be longer than the part of the file that is read.
 inline constexpr OutputKind kHistory{
     "--history", "a history that quorate wrote",

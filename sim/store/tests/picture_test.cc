@@ -252,6 +252,37 @@ TEST_CASE("picture: it begins at the first request, also with elections or a fai
   CHECK(lines_of(story).starts_with("client-1 > leader: SET a 1\n"));
 }
 
+TEST_CASE("picture: it omits the handshake for which the first request has to wait") {
+  for (std::uint64_t seed = 0; seed < 6; ++seed) {
+    CAPTURE(seed);
+    Scenario scenario = one_write();
+    scenario.workload.operations = {{0, 1, OperationKind::set, "a", "1"}};
+    const reports::Page page = page_for(scenario, store_with("ok_before_quorum"), seed);
+    for (const Diagram& diagram : {diagram_of(page), detailed_diagram_of(page)})
+      CHECK_MESSAGE(lines_of(diagram).starts_with("client-1 > leader: SET a 1\n"),
+                    lines_of(diagram));
+  }
+}
+
+TEST_CASE("picture: an outline has a box for each answer, also for one whose reply it draws") {
+  const doctest::String lines = drawn(find_scenario(StoreKind(), "slow_ack_500ms"));
+  CHECK(lines == Contains("leader > client-1: OK\nclient-1: SET record-1 one returns OK\n"));
+  CHECK(lines == Contains("client-1: SET record-2 two returns OK\n"));
+}
+
+TEST_CASE("picture: Jupiter is elected, gets B1, and only then serves the next write") {
+  const reports::Page page = page_for(find_scenario(StoreKind(), "book_jupiter_adopts_b1"));
+  const std::string lines = lines_of(diagram_of(page));
+  CAPTURE(lines);
+  std::size_t at = 0;
+  for (const std::string step :
+       {"Jupiter: is elected", "Saturn > Jupiter: LSN=2 [B=B1]", "Jupiter: serves clients",
+        "client-2 > Jupiter: SET C C1", "SET C C1 returns OK", "GET B returns B1"}) {
+    at = lines.find(step, at);
+    REQUIRE_MESSAGE(at != std::string::npos, step);
+  }
+}
+
 TEST_CASE("picture: a late answer comes with the records that were shipped, and its deadline") {
   const Scenario scenario = read_scenario_text(
       R"({"about": "Acks trickle in.",
