@@ -85,7 +85,7 @@ std::vector<std::string> what_was_tolerated(const SweepResult& sweep,
   return items;
 }
 
-std::vector<std::string> what_was_not_tested(const SweepResult& sweep) {
+std::vector<std::string> what_was_not_tested(const SweepResult& sweep, SweepVerdict verdict) {
   std::vector<std::string> items;
   if (const std::string nodes = unasked_nodes(sweep.observations); !nodes.empty())
     items.push_back("requests to " + nodes + ", which no client has asked");
@@ -93,8 +93,9 @@ std::vector<std::string> what_was_not_tested(const SweepResult& sweep) {
   for (const SweptScenario& scenario : sweep.scenarios)
     not_run += scenario.runs == 0 && scenario.together.state == RunTogether::State::unknown;
   if (not_run > 0) items.push_back(counted(not_run, sweep.scenario_noun));
+  // A run that fails leaves no evidence, not even for the promise that it has broken.
   for (const auto& [promise, evidence] : sweep.evidence)
-    if (evidence.judged == 0) items.push_back(promise);
+    if (evidence.judged == 0 && verdict != SweepVerdict::violated) items.push_back(promise);
   // Stored results have these as "topic: explanation".
   for (const std::string& gap : sweep.not_looked_at) items.push_back(gap.substr(0, gap.find(": ")));
   for (const Probe& probe : sweep.probes) unreached += probe.count == 0;
@@ -284,7 +285,7 @@ Summary summarize(const SweepResult& sweep) {
   summary.tolerated = what_was_tolerated(sweep, summary.allowed);
   summary.aborts = excused_aborts(sweep.observations);
   summary.waivers = waivers_of(sweep);
-  summary.not_tested = what_was_not_tested(sweep);
+  summary.not_tested = what_was_not_tested(sweep, summary.verdict);
   summary.word = word_for(summary.verdict);
   if (is_of_tests(sweep) && summary.verdict == SweepVerdict::violated) summary.word = "FAILED";
   if (!is_of_tests(sweep) && sweep.runs == 0) summary.word = "nothing run";

@@ -32,6 +32,8 @@ class Logs {
     if (this.search === place.search) return;
     this.search = /** @type {HTMLInputElement} */ (byId('search')).value = place.search;
     const events = this.run.log.filter((event) => !event.isLogged || place.matches(event));
+    byId('no-lines').hidden = events.some((event) => event.isLogged);
+    byId('no-lines').textContent = `No printed line contains "${place.search}".`;
     this.fill(events, Math.max(countUpTo(events, 'number', place.lastNumber()) - 1, 0));
   }
 

@@ -43,7 +43,7 @@ function listenToPointer(timeline) {
       moved: holdsCursor ? moveCursor : (x) => place.pan(held - timeline.timeAt(x)),
       clicked: () => {
         const event = timeline.eventAt(start, y);
-        if (event) place.select(event);
+        if (event) place.reveal(event);
         else moveCursor(start);
       },
     };
@@ -76,12 +76,17 @@ function listenToControls(place) {
     if (view !== place.view) history.pushState(null, '');  // so that Back returns to this view
     place.turnTo(view);
     if (lane) place.toggle(lane);
-    if (event) place.select(place.run.event(Number(event)));
+    if (event) place.reveal(place.run.event(Number(event)));
   });
 
   /** @type {(direction: 1 | -1) => (key: KeyboardEvent) => void} */
   const move = (direction) => (key) =>
     key.shiftKey ? place.pan(direction * (place.to - place.from) / 4) : place.step(direction);
+  // The focus leaves the search box, which would take the next key for a part of its text.
+  const goToMatch = (/** @type {KeyboardEvent} */ key) => {
+    if (place.view === 'timeline') place.step(key.shiftKey ? -1 : 1);
+    byId(place.view === 'logs' ? 'logs' : 'list').focus({preventScroll: true});
+  };
   /** @type {Record<string, (key: KeyboardEvent) => void>} */
   const keys = {
     'ArrowLeft': move(-1),
@@ -92,18 +97,20 @@ function listenToControls(place) {
     '0': showAll,
     'v': () => place.open(),
     'c': () => place.select(place.selected && toldCause(place.selected)),
-    '/': () => search.focus(),
+    '/': () => {
+      search.focus();
+      search.select();
+    },
   };
   /** @type {Map<EventTarget | null, typeof keys>} */
   const keysWithin = new Map();
-  keysWithin.set(search, {
-    Enter: (key) => place.step(key.shiftKey ? -1 : 1),
-    Escape: () => search.blur(),
-  });
-  keysWithin.set(byId('list'), {...keys, ArrowUp: move(-1), ArrowDown: move(1)});
+  keysWithin.set(search, {Enter: goToMatch, Escape: () => search.blur()});
+  keysWithin.set(byId('list'),
+    {...keys, ArrowUp: move(-1), ArrowDown: move(1), Enter: goToMatch});
   document.addEventListener('keydown', (key) => {
     const act = (keysWithin.get(key.target) || keys)[key.key];
-    const applies = place.view === 'timeline' || (place.view === 'logs' && key.key === '/');
+    const applies = place.view === 'timeline' ||
+      (place.view === 'logs' && (key.key === '/' || key.target === search));
     if (!act || !applies || key.ctrlKey || key.metaKey || key.altKey) return;
     key.preventDefault();
     act(key);

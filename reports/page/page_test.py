@@ -17,6 +17,7 @@ import urllib.parse
 from typing import Any
 
 SKIPPED = 77
+STALE_READ = ("deposed_leader_that_reads", "--mistake=reads_unconfirmed")
 HOSTILE = '</script><script>document.title="x"</script><!--'
 
 # Lists that a transaction without an append reads as they were one transaction earlier.
@@ -299,6 +300,12 @@ class Rest(PageTest):
         self.assertEqual(browser.texts("#selected .row"), way)
         self.assertEqual(browser.texts("#selected .is-selected .words"), [ack.words])
         self.assertTrue(self.is_in_sight("#selected .is-selected"))
+        self.assertGreater(browser.value("byId('cursor-panel').scrollTop"), 0)
+        self.assertTrue(self.is_in_sight("#selected h2:last-of-type"))
+        browser.press("/")
+        browser.call("Input.insertText", text="starts with an empty log")
+        browser.press("Enter")
+        self.assertEqual(browser.value("byId('cursor-panel').scrollTop"), 0)
 
     def test_the_keyboard_copies_the_command_of_the_index_and_of_a_failure(self) -> None:
         self.json_of("sweep", "five_records", "--mistake=ok_before_quorum", "--seeds=1",
@@ -382,6 +389,109 @@ class Rest(PageTest):
         browser.press("Enter")
         self.assertEqual(browser.texts("#rows .is-selected .words"),
                          ["sends to Saturn: LSN=2 [B=B1]"])
+
+    def test_after_a_search_the_keys_work_again(self) -> None:
+        run = self.show("replay", *STALE_READ, address="#view=timeline")
+        browser = self.browser
+        self.assertIn("violation", browser.value("byId('keys').innerText"))
+        browser.press("/")
+        browser.call("Input.insertText", text="asks to set")
+        found = []
+        for _ in range(2):
+            browser.press("Enter")
+            found += browser.texts("#selected p")[:1]
+        self.assertEqual(found, ["asks to set x to 1", "asks to set x to 2"])
+        browser.press("v")
+        self.assertEqual(int(browser.place()["event"]), run["violations"][0]["event"])
+        self.assertEqual(browser.place()["find"], "asks to set")
+        browser.press("/")
+        browser.call("Input.insertText", text="elected")
+        self.assertEqual(browser.place()["find"], "elected")
+
+    def test_a_run_that_passes_offers_no_key_for_the_violation(self) -> None:
+        self.show("replay", "five_records", address="#view=timeline")
+        self.assertRegex(self.browser.value("byId('keys').innerText"), "cause *$")
+
+    def test_the_window_has_the_whole_request_that_is_wrong_or_clicked(self) -> None:
+        trace = self.replay(*STALE_READ, address="#view=timeline")
+        browser = self.browser
+        answer = next(one for one in trace if one.words.endswith("x is 1"))
+        asked = [one for one in trace[:answer.number] if one.words == "asks for x"][-1]
+
+        def check_window() -> None:
+            place = browser.place()
+            self.assertLess(int(place["from"]), asked.at_us)
+            self.assertGreater(int(place["to"]), answer.at_us)
+            self.assertLess(int(place["to"]) - int(place["from"]), 2 * (answer.at_us - asked.at_us))
+
+        check_window()
+        narrow = f"from={answer.at_us - 9000}&to={answer.at_us - 1000}"
+        self.open("page.html", "#" + narrow)
+        browser.drag(self.y_of(asked.who), self.x_of(answer.at_us - 5000))
+        check_window()
+        self.open("page.html", "#view=story&" + narrow)
+        browser.click("#story-diagram .note.wrong text")
+        check_window()
+
+    def test_a_lesson_does_not_deny_the_mistake_of_its_run(self) -> None:
+        for mistake in ([], ["--mistake=reads_unconfirmed"]):
+            self.show("replay", "book_jupiter_adopts_b1", *mistake,
+                      address="#find=is+still+the+leader")
+            self.browser.click("#rows .row")
+            lesson, = self.browser.texts(".lesson")
+            self.assertIn("checks with a majority", lesson)
+            self.assertEqual(lesson.startswith("In a correct store"), bool(mistake))
+            self.assertEqual("answers reads without confirming" in lesson, bool(mistake))
+
+    def test_the_diagram_of_a_page_follows_the_theme_and_a_picture_stays_light(self) -> None:
+        self.json_of("replay", "five_records", "--page=page.html", "--picture=five.svg")
+        browser = self.browser
+        self.addCleanup(browser.call, "Emulation.setEmulatedMedia", features=[])
+        fills = []
+        for theme in ("light", "dark"):
+            browser.call("Emulation.setEmulatedMedia",
+                         features=[{"name": "prefers-color-scheme", "value": theme}])
+            for file in ("page.html", "five.svg"):
+                self.open(file)
+                fills.append(browser.value("getComputedStyle(document.querySelector('.box')).fill"))
+        self.assertEqual([fill == fills[0] for fill in fills], [True, True, False, True])
+
+    def test_a_phone_says_which_faults_are_needed(self) -> None:
+        self.resize(390, 844)
+        run = self.show("why", *STALE_READ, "--runs=8", "--jobs=1")
+        needed = [fault["words"] for fault in run["why"]["faults"] if fault["needed"]]
+        self.assertGreater(len(needed), 0)
+        for words in needed:
+            self.assertIn("NEEDED FAULT: " + words, self.browser.texts("#story-rows .words"))
+
+    @unittest.skipUnless(os.uname().machine == "x86_64", "programs run only there")
+    def test_a_stale_read_of_a_program_has_its_lost_datagrams_and_one_account(self) -> None:
+        shutil.copy(pathlib.Path(__file__).parents[2] / "sim/program/examples/replicated.py",
+                    self.folder)
+        (self.folder / "udp.json").write_text(json.dumps({
+            "nodes": 3, "run": "python3 ./replicated.py 800{id} {others:800{id}}",
+            "server": "127.0.0.1:800{id}", "warm_up_ms": 1000, "without": "crash",
+            "client": {"write": "PUT http://{server}/{key} {value}",
+                       "read": "GET http://{server}/{key}"}}))
+        sweep = self.json_of("sweep", "udp.json", "--seeds=5", "--jobs=1", "--pages=udp")
+        self.open("udp/index.html")
+        browser = self.browser
+        self.assertNotIn("linearizable", browser.texts("dd"))
+        self.assertNotIn("`", browser.texts("header")[0] + "".join(browser.texts("section")))
+        self.assertIn("without", browser.texts("dd code"))
+        seed = re.findall(r"--seed (\d+)", browser.texts("article code")[0])[-1]
+        self.assertEqual(re.findall(r"seed (\d+)", browser.texts("article .aside")[0])[-1], seed)
+        ran = [one for one in sweep["scenarios"] if one["runs"] > 0]
+        self.assertLess(len(ran), len(sweep["scenarios"]))
+        self.assertIn(f"of {len(ran)} scenario", browser.texts("header p")[0])
+        self.assertEqual(len(browser.texts("section > table td:first-child")), len(ran))
+        self.assertEqual(len(browser.texts("details tr")), len(sweep["scenarios"]) - len(ran))
+
+        browser.open(browser.value("document.links[0].href"))
+        self.assertNotIn("times)", self.drawn(".note"))
+        self.assertRegex(self.drawn(".message"), r'"c\d\.\d+"\] \(lost\)')
+        browser.click("#story-diagram .note.evidence text")
+        self.assertRegex("\n".join(browser.texts("#selected .loss")), r"never gets .*c\d\.\d")
 
     def test_the_lesson_opens_on_one_write_and_has_the_others_under_more_steps(self) -> None:
         self.show("replay", "five_records", "--picture", "five.svg")
@@ -487,7 +597,9 @@ class Rest(PageTest):
         way = "\n".join(browser.texts("#selected .row"))
         self.assertRegex(way, "(?s)asks to set.*appended LSN=1.*shipped.*has synced.*ack LSN=1.*"
                               "quorum reached.*gets OK")
-        self.assertIn(f"+{(came.at_us - sent.at_us) / 1000:.3f}follower-1receives from leader", way)
+        self.assertIn(f"+{(came.at_us - asked.at_us) / 1000:.3f}follower-1receives from leader",
+                      way)
+        self.assertIn(f"+{(answer.at_us - asked.at_us) / 1000:.3f}client-1gets OK", way)
         self.assertNotIn("LSN=2", way)
         quorum = next(one for one in trace if one.words.startswith("quorum reached for LSN=1"))
         browser.click(f'#selected [data-event="{quorum.number}"]')
@@ -548,6 +660,10 @@ class Rest(PageTest):
         self.assertEqual(self.browser.value("document.title"), "passed: hostile.json, seed 1")
         self.assertIn(key, self.drawn(".message"))
         self.assertEqual(self.browser.texts("img, svg script"), [])
+        (self.folder / "code.json").write_text(json.dumps({"about": "Has `<img src=x>` and a `."}))
+        self.replay("code.json")
+        self.assertEqual(self.browser.texts("#sentence code"), ["<img src=x>"])
+        self.assertEqual(self.browser.texts("#sentence"), ["Has <img src=x> and a `."])
 
     @unittest.skipUnless(os.uname().machine == "x86_64", "programs run only there")
     def test_a_cycle_is_drawn_and_leads_to_its_transactions(self) -> None:
@@ -602,7 +718,13 @@ class Rest(PageTest):
         browser.click("#earlier")
         self.assertIn("node| line 0 of 2", browser.texts("#logs .note:last-child"))
         browser.press("/")
+        browser.call("Input.insertText", text="nowhere")
+        browser.press("Enter")
+        self.assertIn('No printed line contains "nowhere"',
+                      browser.value("document.body.innerText"))
+        browser.press("/")
         browser.call("Input.insertText", text="line 77 ")
+        self.assertNotIn("No printed line", browser.value("document.body.innerText"))
         self.assertCountEqual(browser.texts("#logs .note"),
                               ["node| line 77 of 1", "node| line 77 of 2"])
         browser.click("#log-rows button")

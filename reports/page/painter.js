@@ -258,7 +258,7 @@ class Painter {
   /** An answered request is a full bar, a refused one is crossed out, an unknown one is dashed. */
   requests() {
     const story = new Set(this.run.head.story);
-    const selected = this.place.path.length > 0 ? this.place.path[0].event.request : 0;
+    const selected = this.place.path.length > 0 ? this.place.path[0].request : 0;
     /** @type {Map<number, number>} */
     const drawnUpTo = new Map();
     for (const span of this.run.requests.values()) {
@@ -313,7 +313,7 @@ class Painter {
 
   selection() {
     const {timeline, place} = this;
-    const events = place.path.map((part) => part.event);
+    const events = [...place.path];
     const selected = place.selected;
     const step = selected ? selected.step : -1;
     for (let event = selected; event && event.step === step; event = event.cause) {

@@ -17,6 +17,14 @@ function element(tag, classes, ...children) {
   return made;
 }
 
+/**
+ * Sets the words between backticks as code.
+ * @param {string} text
+ */
+function prose(text) {
+  return text.split(/`([^`]+)`/).map((part, i) => i % 2 === 1 ? element('code', '', part) : part);
+}
+
 /** @param {string} title */
 function heading(title, remark = '') {
   return element('h2', '', `${title} `, element('small', '', remark));
@@ -37,7 +45,7 @@ function evidenceFor(fault) {
  * @param {Run} run @param {RunEvent} event @param {string} text
  */
 function labelOf(run, event, text) {
-  if (event.lane < 0) return event.words;
+  if (event.lane < 0) return event.type === 'fault' ? text.replace(/^FAULT: /, '') : event.words;
   return event.type === 'send' ? `sends to ${run.head.lanes[event.peer]}: ${text}` : text;
 }
 
@@ -79,19 +87,21 @@ class Panels {
     const {head, events} = this.run;
     document.title = `${head.verdict}: ${head.title}`;
     byId('verdict').classList.toggle('failed', head.has_failed);
-    for (const id of /** @type {const} */ (['verdict', 'title', 'sentence', 'command'])) {
+    for (const id of /** @type {const} */ (['verdict', 'title', 'command'])) {
       byId(id).textContent = head[id];
     }
+    // The sentence of a violation may quote a program, whose backticks stay as they are.
+    byId('sentence').append(...head.has_failed ? [head.sentence] : prose(head.sentence));
     const facts = [...head.facts];
     if (head.first > 1 || head.is_cut_short) {
       const last = head.first + events.length - 1;
       facts.push(`a part: events ${grouped(head.first)} to ${grouped(last)}`);
     }
-    byId('facts').append(...facts.map((fact) => element('li', '', fact)));
+    byId('facts').append(...facts.map((fact) => element('li', '', ...prose(fact))));
     const folded = events.filter((event) => event.isFolded).length;
     byId('folded-label').textContent = `heartbeats and redirects (${grouped(folded)})`;
     byId('kinds').hidden = head.nodes === 0;
-    byId('to-focus').hidden = !this.run.event(head.focus);
+    byId('to-focus').hidden = byId('focus-key').hidden = !this.run.event(head.focus);
   }
 
   /** @param {Timeline} timeline */
@@ -214,11 +224,12 @@ class Panels {
     const {place, shown} = this;
     const cursor = `${place.cursor} ${place.selected ? place.selected.number : ''}`;
     if (shown.listed === place.listed && shown.cursor === cursor) return;
-    this.shown = {listed: place.listed, cursor, request: place.path[0]?.event};
+    this.shown = {listed: place.listed, cursor, request: place.path[0]};
     this.showFilters();
     this.fillStandings();
     this.fillSelected();
     if (place.path.length > 0) this.scrollToPath(shown.request !== this.shown.request);
+    else if (shown.request) byId('cursor-panel').scrollTop = 0;
     this.scrollList();
     this.fillList();
     for (const row of byId('story-panel').querySelectorAll('button')) {
@@ -311,21 +322,21 @@ class Panels {
   scrollToPath(isNew) {
     const panel = byId('cursor-panel');
     const {top, bottom} = panel.getBoundingClientRect();
+    const belowHeading = top + (panel.firstElementChild?.clientHeight || 0);
     if (isNew) panel.scrollTop += byId('selected').getBoundingClientRect().top - top;
     const row = byId('selected').querySelector('.is-selected')?.getBoundingClientRect();
-    if (row) panel.scrollTop += Math.max(row.bottom - bottom, 0) + Math.min(row.top - top, 0);
+    if (!row) return;
+    panel.scrollTop += Math.max(row.bottom - bottom, 0) + Math.min(row.top - belowHeading, 0);
   }
 
   /** @param {HTMLElement} panel */
   fillPath(panel) {
     const {run, place} = this;
-    if (!run.head.has_clock) return panel.append(...place.path.map((step) => this.row(step.event)));
-    const whole = place.path[place.path.length - 1].event.at - place.path[0].event.at;
-    const steps = place.path.filter((step) => !step.event.isFolded || !place.hidden.has('folded'));
-    return panel.append(
-      heading('The way of this request', `${timeText(run, whole)} ms`),
-      ...steps.map(({event, took}) =>
-        this.row(event, element('span', 'time', took > 0 ? `+${timeText(run, took)}` : ''))));
+    if (!run.head.has_clock) return panel.append(...place.path.map((event) => this.row(event)));
+    const since = (/** @type {RunEvent} */ event) => timeText(run, event.at - place.path[0].at);
+    const steps = place.path.filter((event) => !event.isFolded || !place.hidden.has('folded'));
+    return panel.append(heading('The way of this request', 'ms since its start'),
+      ...steps.map((event) => this.row(event, element('span', 'time', `+${since(event)}`))));
   }
 }
 

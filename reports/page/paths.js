@@ -29,33 +29,24 @@ function syncOf(events, store) {
  * All that follows from the request until its answer, and all that the answer follows from.
  * @param {Run} run
  * @param {Span} request
- * @returns {{event: RunEvent, took: number}[]} In order, each with the time since its cause.
+ * @returns {RunEvent[]} In their order.
  */
 function pathOf(run, request) {
   const mostEvents = 400;
   const first = request.first;
   const end = request.last ? request.last.number : Infinity;
   const during = run.events.slice(first.number - run.head.first, end - run.head.first + 1);
-  /** @type {Map<RunEvent, RunEvent>} */
-  const causes = new Map();
-  for (const event of during) {
-    if (event.request === first.request) causes.set(event, event.cause || event);
-  }
-  for (const event of causes.keys()) {
+  const path = new Set(during.filter((event) => event.request === first.request));
+  for (const event of path) {
     const sync = event.type === 'store' ? syncOf(during, event) : undefined;
     for (const effect of sync ? [sync] : event.effects) {
       const isOfOther = effect.request !== 0 && effect.request !== first.request;
-      if (effect.number <= end && !isOfOther && causes.size < mostEvents) causes.set(effect, event);
+      if (effect.number <= end && !isOfOther && path.size < mostEvents) path.add(effect);
     }
   }
   for (let event = request.last; event && event.number > first.number; event = event.cause) {
-    if (!causes.has(event)) causes.set(event, event.cause || event);
+    path.add(event);
   }
-  const path = [];
-  for (const [event, cause] of causes) {
-    const since = isToldAgain(cause) && cause.cause ? cause.cause : cause;
-    const took = event === first ? 0 : event.at - since.at;
-    if (!isToldAgain(event)) path.push({event, took});
-  }
-  return path.sort((one, other) => one.event.number - other.event.number);
+  return [...path].filter((event) => !isToldAgain(event))
+    .sort((one, other) => one.number - other.number);
 }

@@ -24,7 +24,7 @@ class Place {
     this.selected = undefined;
     /**
      * The way of the selected request.
-     * @type {{event: RunEvent, took: number}[]}
+     * @type {RunEvent[]}
      */
     this.path = [];
     /**
@@ -132,11 +132,26 @@ class Place {
     if (!event) return;
     const request = this.run.requests.get(event.request);
     if (request) this.path = pathOf(this.run, request);
-    else if (!this.path.some((step) => step.event === event)) this.path = [];
+    else if (!this.path.includes(event)) this.path = [];
     this.selected = event;
     this.cursor = event.at;
     if (event.at < this.from || event.at > this.to) this.pan(event.at - (this.from + this.to) / 2);
     this.changed();
+  }
+
+  /**
+   * Selects the event. If it belongs to a request, moves and widens the window to have all of that.
+   * @param {RunEvent | undefined} event
+   */
+  reveal(event) {
+    this.select(event);
+    const request = event && this.run.requests.get(event.request);
+    if (!request || (request.first.at >= this.from && request.to <= this.to)) return;
+    const margin = (request.to - request.first.at) / 10;
+    const width = Math.max(this.to - this.from, request.to - request.first.at + 2 * margin);
+    const from = Math.min(Math.max(this.from, request.to + margin - width),
+      request.first.at - margin);
+    this.show(from, from + width);
   }
 
   /**
@@ -167,7 +182,7 @@ class Place {
     const span = Math.min(focus.at - first.at, this.legibleWidth(focus));
     const width = Math.max(span, head.has_clock ? 1000 : 10);
     this.show(focus.at - width * 1.05, focus.at + width * 0.2);
-    return this.select(focus);
+    return this.reveal(focus);
   }
 
   /**
@@ -202,7 +217,7 @@ class Place {
       from: String(Math.floor(this.from)),
       to: String(Math.ceil(this.to)),
       ...(this.selected ? {event: String(this.selected.number)} : {cursor: String(this.cursor)}),
-      ...(this.path.length > 0 ? {request: String(this.path[0].event.request)} : {}),
+      ...(this.path.length > 0 ? {request: String(this.path[0].request)} : {}),
       hide: [...this.hidden].join('.'),
       ...(this.search ? {find: this.search} : {}),
     }).toString();
@@ -223,7 +238,7 @@ class Place {
     if (Number.isFinite(number('cursor'))) this.moveCursor(number('cursor'));
     this.path = keys.has('event') ? [] : this.path;
     this.select(this.run.requests.get(number('request'))?.first);
-    this.select(this.run.event(number('event')));
+    this.reveal(this.run.event(number('event')));
     if (Number.isFinite(number('to') - number('from'))) this.show(number('from'), number('to'));
   }
 }

@@ -142,14 +142,14 @@ Screen last_lines_of(const Violation& violation, std::size_t most_lines, std::si
   return lines;
 }
 
+}  // namespace
+
 std::string remark_on_shrinking(const ShortStory& story, std::uint64_t original_seed) {
   if (story.shrunk_to.empty()) return story.is_partly_shrunk ? " (not shrunk)" : "";
   return (story.is_partly_shrunk ? " (partly shrunk to " : " (shrunk to ") +
          printable(story.shrunk_to) +
          (story.seed == original_seed ? "" : ", with seed " + std::to_string(story.seed)) + ')';
 }
-
-}  // namespace
 
 // The cause is often the difference between the nodes, so their columns are aligned.
 Screen node_lines(const std::vector<ShortStory::Node>& nodes, std::size_t columns) {

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstddef>
+#include <cstdint>
 #include <string>
 
 #include "reports/model/result.h"
@@ -12,6 +13,9 @@ namespace quorate::reports {
 
 // The width of the labels below a story, such as "replay".
 inline constexpr std::size_t kLabelColumns = 9;
+
+// Returns " (shrunk to 1 write and 1 fault, with seed 3)", or nothing for an original run.
+std::string remark_on_shrinking(const ShortStory& story, std::uint64_t original_seed);
 
 // Returns the table of nodes. A last line that does not fit beside its node is wrapped below it.
 Screen node_lines(const std::vector<ShortStory::Node>& nodes, std::size_t columns);

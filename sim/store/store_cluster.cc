@@ -237,6 +237,7 @@ void StoreCluster::add_coverage(Coverage& to) const {
 void StoreCluster::record_turn(NodeId node) {
   const Facts& turn = servers_.decided(*run_.world, node);
   const Node* const core = running_node(*run_.world, node);
+  const Mistake* const mistake = turn.empty() ? nullptr : find_mistake(kind_.mistake());
   for (const Fact& fact : turn) {
     if (fact.kind == FactKind::stood) campaigned_at_ = run_.world->now();
     RunEvent note;
@@ -244,7 +245,7 @@ void StoreCluster::record_turn(NodeId node) {
     note.caption = caption_of(fact, turn, note.text);
     if (is_shown_by_message(fact)) note.peer = fact.peer.value();
     note.is_detail = is_detail(fact, settings_.node.profile);
-    note.lesson = lesson_of(fact.kind);
+    note.lesson = lesson_of(fact.kind, mistake != nullptr ? mistake->about : "");
     note.is_alarming = is_trouble(fact.kind);
     note.link_change = link_change_in(fact);
     if (note.link_change != RunEvent::LinkChange::none) note.link_peer = fact.peer.value();

@@ -1,12 +1,15 @@
 #include "sim/store/nodes/lesson.h"
 
+#include <algorithm>
 #include <utility>
 
 namespace quorate::sim {
 
 namespace {
 
-constexpr std::pair<FactKind, std::string_view> kLessons[] = {
+using Lesson = std::pair<FactKind, std::string_view>;
+
+constexpr Lesson kLessons[] = {
     {FactKind::started,
      "A node that starts knows only what its disk has kept. All that was in memory is "
      "gone."},
@@ -86,10 +89,13 @@ constexpr std::pair<FactKind, std::string_view> kLessons[] = {
 
 }  // namespace
 
-std::string_view lesson_of(FactKind kind) {
-  for (const auto& [fact, lesson] : kLessons)
-    if (fact == kind) return lesson;
-  return {};
+std::string lesson_of(FactKind kind, std::string_view mistake) {
+  const auto* const found = std::ranges::find(kLessons, kind, &Lesson::first);
+  if (found == std::end(kLessons)) return {};
+  std::string lesson(found->second);
+  if (mistake.empty()) return lesson;
+  return "In a correct store: " + lesson + " This run has a mistake: a node " +
+         std::string(mistake) + '.';
 }
 
 }  // namespace quorate::sim

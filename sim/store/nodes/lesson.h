@@ -2,6 +2,7 @@
 // beside the step.
 #pragma once
 
+#include <string>
 #include <string_view>
 
 #include "core/protocol/facts.h"
@@ -9,7 +10,8 @@
 namespace quorate::sim {
 
 // Returns an empty string if the fact is not part of the lesson or of the book chapter (see
-// sim/docs/lesson.md).
-std::string_view lesson_of(FactKind kind);
+// sim/docs/lesson.md). A lesson may describe just what a planted mistake omits, so in such a run it
+// also quotes `mistake`, which is that mistake's sentence, and otherwise empty.
+std::string lesson_of(FactKind kind, std::string_view mistake);
 
 }  // namespace quorate::sim
