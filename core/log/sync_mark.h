@@ -37,7 +37,7 @@ struct SyncMark {
   NodeId vote = {};
   ByteCount start = {};  // The bytes before this offset are not needed, and may be a hole.
   // The bytes below this offset were written without a mark of this format. Only there does
-  // recovery search behind a break (Wal::recover_from).
+  // recovery search behind a break (break_search.h).
   ByteCount search_below = {};
   // The newest snapshot, and all records after its LSN, lie at or after this offset. So a break
   // between `start` and here loses nothing. 0 if there is no snapshot.

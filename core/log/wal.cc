@@ -1,12 +1,11 @@
 #include "core/log/wal.h"
 
 #include <algorithm>
-#include <optional>
 #include <utility>
 
 #include "core/base/check.h"
-#include "core/base/crc32.h"
-#include "core/log/log_walk.h"
+#include "core/log/break_search.h"
+#include "core/log/wal_reader.h"
 
 namespace quorate {
 
@@ -14,23 +13,12 @@ using namespace snapshot_format;
 
 namespace {
 
-// Whether this release can read key and value with that op.
-bool has_known_form(const RecordView& record) {
-  const std::size_t key = record.key.size(), value = record.value.size();
-  const bool is_lsn_or_empty = value == 0 || value == sizeof(std::uint64_t);
-  switch (record.op) {
-    case Op::generation: return key == 0 && is_lsn_or_empty;
-    case Op::cut: return (key == 0 || key == sizeof(std::uint32_t)) && is_lsn_or_empty;
-    case Op::chunk: return key == kId;
-    case Op::snapshot: return key == kId && value == kNote;
-    default: return true;
-  }
-}
-
-Lsn lsn_in(std::string_view value) {
-  if (value.size() != sizeof(std::uint64_t)) return Lsn();
-  return Lsn(load_le<std::uint64_t>(as_bytes(value).data()));
-}
+// What a WalReader has found, beside the records.
+struct Reading {
+  ByteCount end;
+  bool is_too_far;
+  Lsn restore_until;
+};
 
 std::string_view key_of(const SnapshotId& id, Byte (&key)[kId]) {
   encode_key(id, key);
@@ -39,6 +27,8 @@ std::string_view key_of(const SnapshotId& id, Byte (&key)[kId]) {
 
 }  // namespace
 
+// ---- recovery
+
 Wal Wal::recover_from(LogMirror file, WalRecovery& found, const SyncMark& mark, CoveredCuts cuts,
                       const LogIndex& index) {
   const ByteCount file_end = file.end();
@@ -46,40 +36,43 @@ Wal Wal::recover_from(LogMirror file, WalRecovery& found, const SyncMark& mark, 
   file.release(std::min(mark.start, file_end));
   Wal wal;
   wal.mirror_ = std::move(file);
-  const auto replay_from = [&](ByteCount begin) {
-    Wal fresh;
-    fresh.begin_ = begin;
-    fresh.mirror_ = std::move(wal.mirror_);
-    fresh.index_ = index;
-    fresh.found_mark_ = mark;
-    wal = std::move(fresh);
-    return wal.replay_file(cuts, found);
+  const auto read_from = [&](ByteCount begin) {
+    wal = Wal(std::move(wal.mirror_), begin, index, mark);
+    WalReader reader(wal, cuts);
+    const ReadStop stop =
+        begin < mark.search_below ? BreakSearch(reader, mark.search_below).read() : reader.read();
+    if (stop.outcome == ReadOutcome::unknown_record) found.unknown_at = stop.at;
+    if (stop.outcome == ReadOutcome::broken) found.broken_at = std::min(found.broken_at, stop.at);
+    return Reading{reader.log_end(), reader.has_read_too_far(), reader.restore_until()};
   };
-  Reading reading = replay_from(wal.mirror_.begin());
-  // The break may lie in records that the snapshot covers, and which the log can do without.
+
+  // 1. Read up to the first break.
+  Reading reading = read_from(wal.mirror_.begin());
+
+  // 2. If the mark's snapshot covers that break, read from the snapshot instead. It may be broken
+  // as well, and then the first reading stands.
   if (const ByteCount covered = mark.covered_below;
-      !found.unknown_at && std::max(wal.begin_, reading.end()) < covered && covered < file_end) {
+      !found.unknown_at && std::max(wal.begin_, reading.end) < covered && covered < file_end) {
     found.broken_at = file_end;
-    reading = replay_from(covered);
-    if (found.unknown_at || (!wal.snapshot().is_none() && reading.end() >= wal.snapshot_end()))
+    reading = read_from(covered);
+    if (found.unknown_at || (!wal.snapshot().is_none() && reading.end >= wal.snapshot_end()))
       wal.mirror_.release(covered);
     else
-      reading = replay_from(wal.mirror_.begin());
+      reading = read_from(wal.mirror_.begin());
   }
-  // A pass that has read beyond the log's end has seen too much, so it is repeated without that.
-  for (;; reading = replay_from(wal.mirror_.begin())) {
-    if (found.unknown_at) return wal;
-    const ByteCount end = reading.end();
-    if (end < wal.begin_)
+
+  // 3. Drop what follows the log's end, and whatever the reader has taken from there.
+  while (!found.unknown_at) {
+    if (reading.end < wal.begin_)
       wal.mirror_.clear();
     else
-      wal.mirror_.truncate(end);
-    if (!reading.gap && end >= wal.snapshot_end()) break;
+      wal.mirror_.truncate(reading.end);
+    if (!reading.is_too_far) break;
+    reading = read_from(wal.mirror_.begin());
   }
-  wal.found_mark_.search_below = std::min(mark.search_below, wal.end());
-  wal.found_mark_.start = ByteCount();
-  // A running node must not skip a break, since it may be using those records.
-  wal.found_mark_.covered_below = std::min(mark.covered_below, wal.begin_);
+  if (found.unknown_at) return wal;
+
+  // 4. Take the promises from the mark, which also tells a torn tail from a loss.
   wal.live_in(mark.generation, mark.vote);
   wal.plain_from_ = wal.end();
   found.torn_bytes = file_end - wal.end();
@@ -88,91 +81,19 @@ Wal Wal::recover_from(LogMirror file, WalRecovery& found, const SyncMark& mark, 
   const bool stands_in = mark.generation.is_none();
   if (found.is_corrupt || (stands_in && reading.restore_until > wal.last_lsn()))
     found.loss = {TailLoss::certain, mark.loss.promises || stands_in};
+  // When a running node reads its file again, it may be using any record, and must skip none.
+  wal.found_mark_.start = ByteCount();
+  wal.found_mark_.search_below = std::min(mark.search_below, wal.end());
+  wal.found_mark_.covered_below = std::min(mark.covered_below, wal.begin_);
   return wal;
 }
 
-Wal::Reading Wal::replay_file(CoveredCuts cuts, WalRecovery& found) {
-  Reading reading{begin_};
-  // A head is dropped only for a snapshot, without which no record means anything.
-  if (!begin_.is_none()) reading.gap = ByteCount();
-  ByteCount broken_at = end();
-  while (reading.at < end()) {
-    const ByteSpan bytes = mirror_.from(reading.at);
-    const RecordScan scan = scan_record(bytes);
-    const bool is_whole = scan.status == RecordStatus::whole;
-    const bool is_in_place = scan.record.client.value() == reading.at.value();
-    if (is_whole ? is_in_place && !has_known_form(scan.record) : is_unknown_record(bytes)) {
-      // In a gap it may lie in a client's value, and counts only if the log does not continue.
-      found.unknown_at = found.unknown_at.value_or(reading.at);
-      if (!reading.gap) break;
-    } else if (is_whole && (is_data(scan.record.op) || is_in_place) &&
-               replay(scan.record, scan.size, cuts, reading)) {
-      if (reading.gap) continue;
-      broken_at = end();
-      found.unknown_at.reset();
-      continue;
-    }
-    broken_at = std::min(broken_at, reading.at);
-    if (!pass_break(reading)) break;
-  }
-  if (broken_at < end()) found.broken_at = std::min(found.broken_at, broken_at);
-  return reading;
+void Wal::begin_behind(Lsn base, Generation generation) {
+  index_.begin_behind(base);
+  base_generation_ = generation;
 }
 
-bool Wal::replay(const RecordView& record, std::size_t size, CoveredCuts cuts, Reading& reading) {
-  const ByteCount offset = reading.at, next = offset + ByteCount(size);
-  const bool is_new = offset >= snapshot_.note_end;  // else this is the second pass over it
-  if (record.op == Op::snapshot) {
-    if (is_new && begin_with(record, next, reading)) return true;
-    if (is_new && !reading.gap) return false;
-  } else if (record.op == Op::chunk) {
-    if (is_new) replay_chunk(record, offset);
-  } else if (record.op == Op::cut) {
-    const bool is_skipped = cuts == CoveredCuts::skip && record.lsn < snapshot().lsn;
-    if (!is_skipped && !replay_cut(record, reading) && !reading.gap) return false;
-  } else if (!reading.gap) {
-    const bool is_note = record.op == Op::generation;
-    if (is_note ? record.lsn != last_lsn()
-                : record.lsn != last_lsn().next() || record.generation < last_generation())
-      return false;
-    if (!is_note) index_.add({offset, record.generation, static_cast<std::uint32_t>(size)});
-    live_in(record.generation, NodeId(is_note ? static_cast<std::uint32_t>(record.sequence) : 0));
-  }
-  reading.at = next;
-  return true;
-}
-
-bool Wal::replay_cut(const RecordView& record, Reading& reading) {
-  if (reading.gap && reading.at >= found_mark_.search_below) return false;
-  // Whoever cut below an earlier snapshot could not read it: a power loss has since brought back a
-  // dropped head. Only a log that begins at LSN 1 can do without that snapshot.
-  const bool is_below_snapshot = reading.at >= snapshot_.note_end && record.lsn < snapshot().lsn;
-  if (record.lsn > last_lsn() || record.lsn < base() || (is_below_snapshot && !base().is_none()) ||
-      generation_at(record.lsn).value() != record.sequence)
-    return false;
-  if (is_below_snapshot) snapshot_ = {};
-  index_.cut(record.lsn);
-  const bool has_vote = record.key.size() == sizeof(std::uint32_t);
-  live_in(record.generation,
-          NodeId(has_vote ? load_le<std::uint32_t>(as_bytes(record.key).data()) : 0));
-  reading.restore_until = lsn_in(record.value);
-  if (std::exchange(reading.gap, {})) last_break_ = last_break_.value_or(begin_);
-  return true;
-}
-
-bool Wal::pass_break(Reading& reading) {
-  if (reading.at >= found_mark_.search_below) return false;
-  last_break_ = std::max(last_break_.value_or(ByteCount()), reading.at);
-  if (!reading.gap && reading.at < note_.follows_at && !snapshot().is_none()) {
-    index_.begin_behind(snapshot().lsn);  // The snapshot covers the broken records.
-    base_generation_ = snapshot().generation;
-    reading.at = note_.follows_at;
-    return true;
-  }
-  reading.gap = reading.gap.value_or(reading.at);
-  reading.at = next_note(mirror_, reading.at, std::min(found_mark_.search_below, end()));
-  return reading.at < found_mark_.search_below;
-}
+// ---- records
 
 Lsn Wal::last_of_generation(Generation generation, Lsn at_most) const {
   if (at_most <= base() && generation >= base_generation_) return at_most;
@@ -276,49 +197,6 @@ void Wal::forget_unwritten(ByteCount end) {
   QUORATE_CHECK(!found.torn(), "a file ends with a whole record");
 }
 
-// ---- recovering snapshots
-
-bool Wal::begin_with(const RecordView& record, ByteCount end, Reading& reading) {
-  const std::optional<SnapshotId> id = read_id(record.lsn, record.key);
-  const std::optional<Note> note = read_note(record.value);
-  if (!id || !note || partial_.id != *id || !partial_.is_whole()) return false;
-  if (note->starts_at > note->follows_at || note->follows_at > reading.at || note->base > id->lsn)
-    return false;
-  // The records that it keeps were dropped: for a newer snapshot, or since one of them is broken.
-  const bool lacks_head = note->starts_at < begin_;
-  const bool needs_no_head = begin_ == found_mark_.covered_below && note->follows_at >= begin_;
-  // Once an older one has done without them, passing over this one would break the log.
-  if (lacks_head && !needs_no_head && reading.gap && reading.at >= found_mark_.search_below)
-    return false;
-  std::uint32_t crc = 0;
-  for (const StoredSnapshot::Chunk& chunk : partial_.chunks) crc = crc32(bytes_of(chunk), crc);
-  if (crc != id->crc) return false;
-  snapshot_ = std::exchange(partial_, {});
-  snapshot_.note_end = end;
-  note_ = *note;
-  note_.starts_at = std::max(note->starts_at, begin_);
-  index_.begin_behind(lacks_head ? id->lsn : note->base);
-  base_generation_ = lacks_head ? id->generation : note->base_generation;
-  generation_ = record.generation;
-  voted_for_ = note->vote;
-  reading = {lacks_head ? std::max(note->follows_at, begin_) : note->starts_at};
-  reading.restore_until = note->restore_until;
-  if (note->follows_at < begin_) reading.gap = ByteCount();
-  if (lacks_head) last_break_ = last_break_.value_or(begin_);
-  return true;
-}
-
-void Wal::replay_chunk(const RecordView& record, ByteCount offset) {
-  const std::optional<SnapshotId> id = read_id(record.lsn, record.key);
-  if (!id || record.value.empty()) return;
-  if (record.sequence == 0) partial_ = {*id, {}, 0, {}};
-  if (partial_.id != *id || partial_.held != record.sequence ||
-      record.value.size() > id->size - partial_.held)
-    return;
-  partial_.chunks.push_back({offset, record.sequence});
-  partial_.held += record.value.size();
-}
-
 // ---- reading snapshots
 
 void Wal::read_snapshot(Bytes& to) const {
@@ -387,8 +265,7 @@ void Wal::finish_snapshot(Lsn base) {
 }
 
 void Wal::install_snapshot(const AfterInstall& after) {
-  index_.begin_behind(partial_.id.lsn);
-  base_generation_ = after.last_generation;
+  begin_behind(partial_.id.lsn, after.last_generation);
   voted_for_ = after.vote;
   append_snapshot_note({end(), end(), base(), base_generation_, base(), Lsn(), voted_for_});
 }

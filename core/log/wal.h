@@ -55,11 +55,7 @@ class Wal {
   // and what follows is dropped from the mirror. If the snapshot for which a head was dropped can't
   // be read, the log is empty and begins at offset 0 again. After a break below mark.covered_below
   // the log begins at that offset, if its snapshot is intact.
-  //
-  // Behind a break below mark.search_below, it searches for a record that names its own offset. The
-  // log continues if it finds a whole snapshot, or a cut that keeps only records from before the
-  // break. That finds the start of a log without a mark, and passes the breaks that stored logs of
-  // the folder formats 1 to 4 keep after a repair.
+  // Only below mark.search_below does it search behind other breaks (break_search.h).
   static Wal recover(Bytes file, WalRecovery& found, ByteCount begin = {},
                      const SyncMark& mark = SyncMark::none()) {
     return recover_from(LogMirror(begin, std::move(file)), found, mark);
@@ -184,30 +180,20 @@ class Wal {
   void forget_unwritten(ByteCount end);
 
  private:
-  // One pass of recovery over the file.
-  struct Reading {
-    ByteCount at;  // of the next record
-    // Where the log ends, unless a later snapshot or cut lets it continue.
-    std::optional<ByteCount> gap = {};
-    Lsn restore_until = {};  // from the last cut or snapshot, see record_format.h
+  friend class WalReader;
+  friend class BreakSearch;
 
-    ByteCount end() const { return gap.value_or(at); }
-  };
+  // A log without records, for a WalReader to fill from `begin` on.
+  Wal(LogMirror file, ByteCount begin, LogIndex index, const SyncMark& mark)
+      : mirror_(std::move(file)), begin_(begin), index_(std::move(index)), found_mark_(mark) {}
+
   // See SyncMark::covered_below.
   ByteCount covered_below() const {
     if (snapshot_.id.is_none()) return {};
     return std::min(note_.follows_at, snapshot_.chunks.front().offset);
   }
-  // Stops at the first break that it does not pass, or at the end of the file.
-  Reading replay_file(CoveredCuts cuts, WalRecovery& found);
-  // Takes the intact record at `reading.at`, and moves on. False: it doesn't follow the one before.
-  bool replay(const RecordView& record, std::size_t size, CoveredCuts cuts, Reading& reading);
-  bool replay_cut(const RecordView& record, Reading& reading);
-  // Is it the note of a newer snapshot that is whole? Then begins with that instead.
-  bool begin_with(const RecordView& record, ByteCount end, Reading& reading);
-  // Moves on from a break at `reading.at`. Returns false if the reading ends there.
-  bool pass_break(Reading& reading);
-  void replay_chunk(const RecordView& record, ByteCount offset);
+  // Forgets all records. The next one follows `base`, which was of that generation.
+  void begin_behind(Lsn base, Generation generation);
   ByteSpan bytes_of(const StoredSnapshot::Chunk& chunk) const;
   ByteSpan bytes_of(const StoredSnapshot& snapshot, std::uint64_t at) const;
   void forget_chunks(ByteCount from);
