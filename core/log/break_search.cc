@@ -1,6 +1,7 @@
 #include "core/log/break_search.h"
 
 #include <algorithm>
+#include <utility>
 
 #include "core/log/log_walk.h"
 
@@ -24,7 +25,7 @@ bool BreakSearch::pass_break() {
   const SnapshotId& snapshot = wal_.snapshot();
   if (!reader_.gap_ && !snapshot.is_none() && at < wal_.note_.follows_at) {
     wal_.begin_behind(snapshot.lsn, snapshot.generation);  // It covers the broken records.
-    at = wal_.note_.follows_at;
+    covered_break_ = std::exchange(at, wal_.note_.follows_at);
     return true;
   }
   reader_.gap_ = reader_.log_end();

@@ -18,6 +18,10 @@ class BreakSearch {
 
   // Like WalReader::read(), but returns the first break behind which the log does not continue.
   ReadStop read();
+  // Returns a break that read() has passed in the covered records that the log's snapshot keeps.
+  std::optional<ByteCount> covered_break() const {
+    return covered_break_ >= wal_.needed_from() ? covered_break_ : std::nullopt;
+  }
 
  private:
   // Both return false if the search is over.
@@ -28,6 +32,7 @@ class BreakSearch {
   Wal& wal_;
   ByteCount below_;
   std::optional<ReadStop> stop_;  // since the log has last continued
+  std::optional<ByteCount> covered_break_;
 };
 
 }  // namespace quorate

@@ -39,8 +39,9 @@ Wal Wal::recover_from(LogMirror file, WalRecovery& found, const SyncMark& mark, 
   const auto read_from = [&](ByteCount begin) {
     wal = Wal(std::move(wal.mirror_), begin, index, mark);
     WalReader reader(wal, cuts);
-    const ReadStop stop =
-        begin < mark.search_below ? BreakSearch(reader, mark.search_below).read() : reader.read();
+    BreakSearch search(reader, mark.search_below);
+    const ReadStop stop = begin < mark.search_below ? search.read() : reader.read();
+    found.covered_break = search.covered_break();
     if (stop.outcome == ReadOutcome::unknown_record) found.unknown_at = stop.at;
     if (stop.outcome == ReadOutcome::broken) found.broken_at = std::min(found.broken_at, stop.at);
     return Reading{reader.log_end(), reader.has_read_too_far(), reader.restore_until()};
@@ -48,6 +49,7 @@ Wal Wal::recover_from(LogMirror file, WalRecovery& found, const SyncMark& mark, 
 
   // 1. Read up to the first break.
   Reading reading = read_from(wal.mirror_.begin());
+  const ByteCount first_break = wal.begin_ > mark.start ? mark.start : found.broken_at;
 
   // 2. If the mark's snapshot covers that break, read from the snapshot instead. It may be broken
   // as well, and then the first reading stands.
@@ -71,6 +73,8 @@ Wal Wal::recover_from(LogMirror file, WalRecovery& found, const SyncMark& mark, 
     reading = read_from(wal.mirror_.begin());
   }
   if (found.unknown_at) return wal;
+  if (first_break < mark.covered_below && wal.begin_ == mark.covered_below)
+    found.covered_break = first_break;
 
   // 4. Take the promises from the mark, which also tells a torn tail from a loss.
   wal.live_in(mark.generation, mark.vote);

@@ -41,6 +41,8 @@ struct WalRecovery {
   std::optional<ByteCount> unknown_at = {};
   bool is_corrupt = false;  // the log ends before its mark
   Loss loss = {};           // that, together with what the mark had stored
+  // A break in records that the snapshot covers. It loses nothing, but the disk is failing.
+  std::optional<ByteCount> covered_break = {};
 
   bool torn() const { return !torn_bytes.is_none(); }
 };

@@ -100,8 +100,9 @@ Bytes bytes_of(const Wal& wal) {
 Wal read_again(const Wal& wal) {
   WalRecovery found;
   Wal again = Wal::recover(bytes_of(wal), found, wal.begin(), {.start = wal.needed_from()});
-  CHECK(!found.torn());
+  CHECK((!found.torn() && !found.covered_break));
   CHECK(tell(Wal::recover(bytes_of(wal), found, wal.begin())) == tell(again));
+  CHECK_FALSE(found.covered_break);
   CHECK(again.generation() == wal.generation());
   CHECK(again.voted_for() == wal.voted_for());
   CHECK(again.partial() == wal.partial());
@@ -169,6 +170,7 @@ TEST_CASE("wal snapshot: what was dropped and is there in part, is passed over")
     WalRecovery found;
     const Wal again = Wal::recover(partly, found);
     CHECK(tell(again) == tell(dropped));
+    CHECK_FALSE(found.covered_break);
     CHECK(again.mark({}) == dropped.mark({}));
     CHECK(tell(Wal::recover(partly, found, {}, dropped.mark({}))) == tell(dropped));
   }
@@ -216,8 +218,11 @@ TEST_CASE("wal snapshot: a break in the records that it covers loses nothing") {
       Wal read = Wal::recover(file, found, wal.begin(), mark);
       REQUIRE(tell(read) == told);
       REQUIRE((!found.torn() && found.loss == Loss() && found.broken_at == wal.end()));
+      REQUIRE((found.covered_break >= wal.begin() &&
+               found.covered_break <= wal.begin() + ByteCount(at)));
       REQUIRE(read.mark({}).start == mark.covered_below);
       REQUIRE(tell(Wal::recover(file, found, wal.begin(), read.mark({}))) == told);
+      REQUIRE_FALSE(found.covered_break);
       write(read, "<" + std::to_string(read.snapshot().lsn.value())).forget_unwritten(wal.end());
       REQUIRE(tell(read) == told);
     }
@@ -233,6 +238,7 @@ TEST_CASE("wal snapshot: after a break that it covers, a newer one need not be i
   const Wal read = Wal::recover(file, found, wal.begin(), mark);
   CHECK(tell(read) == "5 | f g | 5");
   CHECK(tell(Wal::recover(file, found, wal.begin(), read.mark({}))) == "5 | f g | 5");
+  CHECK_FALSE(found.covered_break);
 }
 
 TEST_CASE("wal snapshot: if it is broken as well, the log ends at its first break") {
@@ -242,7 +248,18 @@ TEST_CASE("wal snapshot: if it is broken as well, the log ends at its first brea
   file[wal.snapshot_end().value() - 1] ^= 1;
   WalRecovery found;
   CHECK(tell(Wal::recover(file, found, {}, wal.mark({}))) == "0 | a b");
-  CHECK((found.is_corrupt && found.broken_at == wal.begin_of(Lsn(3))));
+  CHECK((found.is_corrupt && found.broken_at == wal.begin_of(Lsn(3)) && !found.covered_break));
+}
+
+TEST_CASE("wal snapshot: a hole in place of records that it covers is a break") {
+  const Wal wal = log_of("a b c d s4/1 drop e");
+  for (const ByteCount hole_end : {wal.begin_of(Lsn(3)), wal.mark({}).covered_below}) {
+    const ByteSpan rest = wal.bytes(hole_end, wal.end());
+    WalRecovery found;
+    CHECK(tell(Wal::recover({rest.begin(), rest.end()}, found, hole_end, wal.mark({}))) ==
+          "4 | e | 4");
+    CHECK(found.covered_break == wal.begin());
+  }
 }
 
 TEST_CASE("wal snapshot: a break within it loses the whole log, which then begins at 0") {
@@ -297,6 +314,7 @@ TEST_CASE("wal snapshot: without a mark, a break in what it stands for loses not
   file[3] ^= 1;  // in c
   WalRecovery found;
   CHECK(tell(Wal::recover(file, found, wal.begin())) == "4 | e f g | 4");
+  CHECK(found.covered_break == wal.begin_of(Lsn(3)));
   const SyncMark next = Wal::recover(file, found, wal.begin()).mark({});
   CHECK(tell(Wal::recover(file, found, wal.begin(), next)) == "4 | e f g | 4");
   file[behind] ^= 1;

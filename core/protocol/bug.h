@@ -54,6 +54,7 @@ enum class Bug : std::uint8_t {
   mark_lags_behind,                     // An ack would rest on bytes that look like a torn tail.
   mark_omits_vote,                      // A break in the log would take the node's vote.
   mark_omits_snapshot,                  // A break in records that it covers would take the log.
+  hides_covered_break,                  // The operator must learn of a failing disk.
   trusts_promised_generation,           // The mark's generation says nothing about the log.
   first_start_times_out,                // The absent member may have the only copy of the data.
   backs_leader_with_lost_tail,          // The node may have forgotten its vote for a successor.

@@ -259,6 +259,9 @@ std::string narrate(const Fact& fact, Profile profile) {
     case FactKind::damage_found:
       return "CORRUPTION: synced records are broken or gone from byte " + a + " on, so " +
              (fact.lsn.is_none() ? "the whole log is lost" : "the log ends at " + lsn);
+    case FactKind::covered_break:
+      return "its log is corrupted at byte " + a + ", in records that the " + snapshot +
+             " covers: that loses nothing, but check the disk";
     case FactKind::generation_entered: return "enters generation " + a;
     case FactKind::serving:
       return "serves clients" +

@@ -83,6 +83,7 @@ enum class FactKind : std::uint8_t {
   place_taken,         // peer: who it says it is; that member is connected already
   commit_disputed,     // peer, lsn: a committed record that it would replace
   other_addresses,     // peer: who it says it is; its roster differs (env/roster.h)
+  covered_break,       // lsn: of the snapshot that covers it, a: its offset
   kind_count,          // not a fact: how many there are
 };
 

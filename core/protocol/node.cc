@@ -66,6 +66,9 @@ NodeId Node::leader() const {
 void Node::start(Time now, Effects& out) {
   const Lsn last = state_.log.last();
   out.note(FactKind::started, NodeId(), last, state_.log.generation().value());
+  if (found_.covered_break && !state_.planted(Bug::hides_covered_break))
+    out.note(FactKind::covered_break, NodeId(), state_.log.wal().snapshot().lsn,
+             found_.covered_break->value());
   if (found_.is_corrupt)
     out.note(FactKind::damage_found, NodeId(), last, found_.broken_at.value());
   else if (found_.torn())

@@ -222,7 +222,24 @@ TEST_CASE("check folder: a running member that drops its log's head is not damag
     is_done = true;
   });
   while (!is_done)
-    REQUIRE(cli::check_folder(member.config(1).folder).verdict() == cli::FolderVerdict::passed);
+    for (const cli::FolderFinding& finding : cli::check_folder(member.config(1).folder).findings)
+      REQUIRE(finding.name == "torn_tail");
+}
+
+TEST_CASE_FIXTURE(DataFolder, "check folder: it and the member report a covered break") {
+  Snapshotter member;
+  member.write(30);
+  member.stop(1);
+  const std::string data = member.config(1).folder;
+  const SyncMark mark = DurableMark(data).read(ByteCount(fs::file_size(member.log(1)))).mark;
+  const auto start = static_cast<std::streamoff>(mark.start.value());
+  std::fstream(member.log(1)).seekp(start + 100) << '?';
+  CHECK(check(data) == "0 covered_break@" + std::to_string(start));
+  member.start(1);
+  CHECK(member.decides(1, FactKind::covered_break));
+  member.write(1);
+  member.stop(1);
+  CHECK(check(data) == "0");
 }
 
 // Damages the log's last bytes, and may set the mark back, as a power loss does.
@@ -258,7 +275,7 @@ TEST_CASE_FIXTURE(Shell, "check folder: it judges a damaged log as the recovery 
     const Wal wal = Wal::recover(disk.read().value(), found, disk.begin(), disk.found_mark().mark);
     const bool is_damaged = found.is_corrupt;
     CHECK((check.verdict() == cli::FolderVerdict::damaged) == is_damaged);
-    CHECK(check.findings.empty() == !(is_damaged || found.torn()));
+    CHECK(check.findings.empty() == !(is_damaged || found.torn() || found.covered_break));
     CHECK((check.contents->last == wal.last_lsn() && check.contents->snapshot == wal.snapshot()));
     damaged += is_damaged;
     torn += !is_damaged && found.torn();

@@ -23,6 +23,22 @@ struct AlwaysRecoveryIsHonest : Diagnostic {
     // A real disk could bring the tail back, between the records that are written next.
     if (contains(has_unsynced_cut_, fact.node))
       near_miss("{} started before the cut of its torn tail was durable", fact.node);
+    if (contains(has_covered_break_, fact.node) && !has_decided(fact.node, FactKind::covered_break))
+      near_miss("{} has not reported a break in the records that its snapshot covers", fact.node);
+  }
+
+  void on(const event::Started& started) {
+    const DiskLog& own = log(started.node);
+    const SyncMark& mark = evidence().servers->folder(started.node).mark();
+    has_covered_break_ &= ~bit(started.node);
+    if (contains(evidence().bit_flipped, started.node) && mark.search_below <= mark.start &&
+        own.first_break(mark.start) < mark.covered_below &&
+        own.has_intact_snapshot_at(mark.covered_below))
+      has_covered_break_ |= bit(started.node);
+  }
+  void on(const event::Decided<FactKind::covered_break>& fact) const {
+    if (!contains(evidence().bit_flipped, fact.node))
+      violate("{} reports a corrupted log, but no fault has changed it", fact.node);
   }
 
   void on(const event::Decided<FactKind::doubt_begun>& fact) const {
@@ -58,6 +74,7 @@ struct AlwaysRecoveryIsHonest : Diagnostic {
 
  private:
   NodeSet has_unsynced_cut_ = 0;
+  NodeSet has_covered_break_ = 0;  // at their last start
 };
 
 }  // namespace quorate::sim

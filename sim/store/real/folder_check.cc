@@ -18,6 +18,8 @@ namespace quorate::cli {
 
 namespace {
 
+constexpr const char* kTornTail = "torn_tail";
+
 std::string at_byte(ByteCount offset) { return "at byte " + std::to_string(offset.value()); }
 
 // `wal` is the outline of the file. Its bytes can't be read afterwards.
@@ -136,6 +138,11 @@ class FolderReading {
 
   void judge_log(const WalRecovery& found, bool is_broken_within) {
     const std::string where = at_byte(found.broken_at);
+    if (found.covered_break)
+      add("covered_break", FolderVerdict::passed,
+          "The log is corrupted " + at_byte(*found.covered_break) +
+              ", in records that its snapshot covers. That loses nothing, but check the disk.",
+          found.covered_break);
     if (is_broken_within)
       add("damaged_log", FolderVerdict::damaged,
           "The log is corrupted: its usable part ends " + where + ".", found.broken_at);
@@ -151,7 +158,7 @@ class FolderReading {
       add("missing_mark", FolderVerdict::undecided,
           "The member has started without an exact file `durable`, and has not yet caught up.");
     if (found.torn() && !found.is_corrupt && !is_broken_within)
-      add("torn_tail", FolderVerdict::passed,
+      add(kTornTail, FolderVerdict::passed,
           "The log ends with an unfinished write of " +
               reports::counted((check_.size - found.broken_at).value(), "byte") + " " + where +
               ", which a start removes. That is normal after a crash, and while the member runs.",
@@ -170,15 +177,12 @@ class FolderReading {
   bool is_claimed_ = false;
 };
 
-bool have_same_damage(const FolderCheck& one, const FolderCheck& other) {
-  const auto damage_of = [](const FolderCheck& check) {
-    std::vector<std::pair<std::string, std::optional<ByteCount>>> damage;
-    for (const FolderFinding& finding : check.findings)
-      if (finding.verdict != FolderVerdict::passed)
-        damage.emplace_back(finding.name, finding.offset);
-    return damage;
-  };
-  return one.begin == other.begin && damage_of(one) == damage_of(other);
+// Returns the findings that a sound member never causes, however busy it is.
+std::vector<std::pair<std::string, std::optional<ByteCount>>> damage_of(const FolderCheck& check) {
+  std::vector<std::pair<std::string, std::optional<ByteCount>>> damage;
+  for (const FolderFinding& finding : check.findings)
+    if (finding.name != kTornTail) damage.emplace_back(finding.name, finding.offset);
+  return damage;
 }
 
 }  // namespace
@@ -197,7 +201,8 @@ FolderCheck check_folder(const std::string& folder) {
   for (int reading = 0; reading < kMostReadings; ++reading) {
     try {
       FolderCheck check = FolderReading(folder).read();
-      if (check.verdict() == FolderVerdict::passed || have_same_damage(check, previous))
+      const auto damage = damage_of(check);
+      if (damage.empty() || (check.begin == previous.begin && damage == damage_of(previous)))
         return check;
       previous = std::move(check);
     } catch (const DiskError&) {  // A record has changed since its CRC was checked.

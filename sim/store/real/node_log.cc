@@ -18,6 +18,7 @@ bool is_change_of_state(FactKind kind) {
     case FactKind::started:
     case FactKind::torn_tail_cut:
     case FactKind::damage_found:
+    case FactKind::covered_break:
     case FactKind::generation_entered:
     case FactKind::serving:
     case FactKind::peer_connected:

@@ -40,7 +40,7 @@ TEST_CASE("node log: changes of state, are a line each") {
        {FactKind::started, FactKind::serving, FactKind::peer_connected, FactKind::peer_gone,
         FactKind::generation_entered, FactKind::torn_tail_cut, FactKind::sync_failed,
         FactKind::doubt_begun, FactKind::doubt_ended, FactKind::snapshot_taken,
-        FactKind::snapshot_installed})
+        FactKind::snapshot_installed, FactKind::covered_break})
     CHECK(said(log, kind, NodeId(2)) == narrate(Fact{kind, NodeId(2), Lsn(3), 1, 2}));
 }
 
