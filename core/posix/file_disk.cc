@@ -132,8 +132,11 @@ Result<Bytes> FileDisk::read() {
     const ssize_t count = ::pread(log_.get(), bytes.data() + got, bytes.size() - got,
                                   static_cast<off_t>(begin_.value() + got));
     if (count < 0 && errno == EINTR) continue;
-    if (count < 0) return failed("reading", errno);
-    if (count == 0) return failed("reading", EIO);  // somebody else has made it shorter
+    if (count <= 0) {  // At 0, somebody else has made it shorter.
+      const ErrorKind kind = failed("reading", count < 0 ? errno : EIO);
+      last_error_ += kUnreadableLogRemedy;
+      return kind;
+    }
     got += static_cast<std::size_t>(count);
   }
   return bytes;

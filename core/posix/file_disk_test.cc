@@ -320,4 +320,13 @@ TEST_CASE("file_disk: asking for room heeds the limit, and leaves the file as it
   CHECK(std::filesystem::file_size(folder.path() + "/log") == 4);
 }
 
+TEST_CASE("file_disk: an error in reading the log names its remedy") {
+  const TempFolder folder;
+  FileDisk disk({folder.path(), true, {}, {}});
+  REQUIRE(disk.append(as_bytes("four")).ok());
+  std::filesystem::resize_file(folder.path() + "/log", 2);
+  CHECK_FALSE(disk.read().ok());
+  CHECK(disk.last_error().contains("/log: Input/output error (EIO). Check the disk, mount it"));
+}
+
 }  // namespace file_disk_test

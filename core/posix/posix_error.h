@@ -26,6 +26,11 @@ class DiskError : public PosixError {
   using PosixError::PosixError;
 };
 
+// Ends each message about a log that can't be read.
+inline constexpr const char* kUnreadableLogRemedy =
+    ". Check the disk, mount it again, and start the member. If the log stays unreadable, see "
+    "\"Repairing a member\" in the manual's store/cluster.md";
+
 // "Address already in use (EADDRINUSE)". Any thread may ask.
 std::string errno_text(int number);
 

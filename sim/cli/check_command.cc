@@ -55,7 +55,8 @@ int run_folder_check(const std::string& path, const CheckArguments& options) {
     throw BadInput(path + ": a data folder takes only --details and --json; the other " +
                    "options are for histories");
   exit_on_read_error("quorate: " + reports::printable(path) +
-                         "/log can't be read: its disk has failed, or the file was just truncated",
+                         "/log can't be read: its disk has failed, or the file was just truncated" +
+                         kUnreadableLogRemedy,
                      kBadInput);
   try {
     const FolderCheck check = check_folder(path);

@@ -145,7 +145,8 @@ int run_node(const NodeArguments& options) {
   config.rejoins = options.rejoin;
   Voice voice(options, config.node);
   exit_on_read_error("quorate: the log " + config.folder +
-                         "/log can't be read: its disk has failed, or it was truncated",
+                         "/log can't be read: its disk has failed, or it was truncated" +
+                         kUnreadableLogRemedy,
                      kOurBug);
   std::unique_ptr<Member> member;
   try {

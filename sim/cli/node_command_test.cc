@@ -397,7 +397,7 @@ TEST_CASE("node: a log that fails while a follower catches up ends it with exit 
   }
   SUBCASE("unreadable") {
     fs::resize_file(log, 0);
-    message = " can't be read";
+    message = " can't be read: its disk has failed, or it was truncated. Check the disk, mount it";
   }
   const Run follower = site.run("follower-1");
   CHECK(leader.code() == 3);
