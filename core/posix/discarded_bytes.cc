@@ -6,6 +6,8 @@
 #include <algorithm>
 #include <cerrno>
 #include <cstdio>
+#include <filesystem>
+#include <fstream>
 
 #include "core/base/fd.h"
 #include "core/posix/posix_error.h"
@@ -14,6 +16,17 @@
 namespace quorate {
 
 namespace {
+
+constexpr const char* kSpareList = "discarded.spare";  // a name on each line
+
+std::string spare_names(const std::string& folder) {
+  std::ifstream list(folder + "/" + kSpareList);
+  std::string names;
+  for (std::string name; std::getline(list, name);) names += name + '\n';
+  return names;
+}
+
+std::string line_for(const std::string& path) { return path.substr(path.rfind('/') + 1) + '\n'; }
 
 // Returns whether `to` has the whole range durably. Otherwise errno says why not.
 bool copy_range(int from, ByteCount begin, ByteCount end, int to) {
@@ -31,7 +44,9 @@ bool copy_range(int from, ByteCount begin, ByteCount end, int to) {
 
 }  // namespace
 
-std::string save_discarded(const std::string& folder, int log_fd, ByteCount begin, ByteCount end) {
+std::string save_discarded(const std::string& folder, int log_fd, ByteCount begin, ByteCount end,
+                           bool is_spare) {
+  if (!is_spare) keep_all_discarded(folder);  // The list may still have the new copy's name.
   const std::string first = folder + "/discarded-" + std::to_string(begin.value());
   std::string path = first;
   for (int nth = 2; is_there(path); ++nth) path = first + "." + std::to_string(nth);
@@ -45,9 +60,34 @@ std::string save_discarded(const std::string& folder, int log_fd, ByteCount begi
     ::unlink(draft.c_str());
     return what + "could not be saved: " + errno_text(error);
   }
+  if (is_spare) write_whole(folder, kSpareList, spare_names(folder) + line_for(path));
   const Fd directory(::open(folder.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
   if (directory) ::fsync(directory.get());
   return what + "are saved in " + path + ". Remove that file once the cluster has recovered";
+}
+
+std::vector<std::string> list_discarded(const std::string& folder) {
+  std::vector<std::string> paths;
+  std::error_code error;
+  for (std::filesystem::directory_iterator file(folder, error), end; file != end;
+       file.increment(error))
+    if (file->path().filename().string().starts_with("discarded-")) paths.push_back(file->path());
+  std::ranges::sort(paths);
+  return paths;
+}
+
+std::vector<std::string> remove_spare_discarded(const std::string& folder) {
+  const std::string spare = spare_names(folder);
+  std::vector<std::string> removed;
+  if (spare.empty()) return removed;
+  for (const std::string& path : list_discarded(folder))
+    if (spare.contains(line_for(path)) && ::unlink(path.c_str()) == 0) removed.push_back(path);
+  keep_all_discarded(folder);
+  return removed;
+}
+
+void keep_all_discarded(const std::string& folder) {
+  ::unlink((folder + "/" + kSpareList).c_str());
 }
 
 }  // namespace quorate

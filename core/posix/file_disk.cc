@@ -149,9 +149,14 @@ std::optional<LogMirror> FileDisk::map() {
 }
 
 Status FileDisk::append(ByteSpan bytes) {
-  const Status appended = try_append(bytes);
-  const bool is_full = !appended && appended.error() == ErrorKind::disk_full;
-  return is_full && punch(dropped_) ? try_append(bytes) : appended;
+  Status appended = try_append(bytes);
+  const auto is_full = [&] { return !appended && appended.error() == ErrorKind::disk_full; };
+  if (is_full() && punch(dropped_)) appended = try_append(bytes);
+  return is_full() && remove_spare_files() ? try_append(bytes) : appended;
+}
+
+bool FileDisk::remove_spare_files() const {
+  return settings_.remove_spare_files && settings_.remove_spare_files();
 }
 
 Status FileDisk::try_append(ByteSpan bytes) {
@@ -172,7 +177,8 @@ Status FileDisk::try_append(ByteSpan bytes) {
 }
 
 bool FileDisk::has_room(ByteCount bytes) {
-  return reserve(bytes) || (punch(dropped_) && reserve(bytes));
+  return reserve(bytes) || (punch(dropped_) && reserve(bytes)) ||
+         (remove_spare_files() && reserve(bytes));
 }
 
 // Reserving the blocks is the only way to ask that also heeds quotas. Later appends use them.
@@ -191,8 +197,10 @@ bool FileDisk::reserve(ByteCount bytes) {
 Status FileDisk::cut(ByteCount size) {
   if (size >= size_) return Done{};
   const ByteCount first = std::max({size, begin_, sync_mark_.start});
+  // Without a loss, as after a rescue, the member will not ask anybody for these records.
+  const bool is_repair = size < sync_mark_.offset || sync_mark_.loss.records != TailLoss::none;
   if (first < std::min(size_, std::max(sync_mark_.offset, sync_mark_.search_below)))
-    discarded_ = save_discarded(settings_.folder, log_.get(), first, size_);
+    discarded_ = save_discarded(settings_.folder, log_.get(), first, size_, is_repair);
   if (!cut_back(size)) return ErrorKind::io_error;
   begin_ = std::min(begin_, size);
   return Done{};

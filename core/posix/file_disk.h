@@ -41,6 +41,8 @@ struct FileDiskSettings {
   std::function<int(int fd, ByteCount before)> punch;  // the same, instead of fallocate
   // Only for a member of the store: returns the mark of the sync that is beginning.
   std::function<SyncMark()> mark = {};
+  // Called before the disk counts as full. Returns whether it has removed other files.
+  std::function<bool()> remove_spare_files = {};
 };
 
 class FileDisk final : public Disk {
@@ -110,6 +112,7 @@ class FileDisk final : public Disk {
   bool cut_back(ByteCount size);
   Status try_append(ByteSpan bytes);
   bool reserve(ByteCount bytes);
+  bool remove_spare_files() const;
   // Returns whether the hole has grown.
   bool punch(ByteCount before);
 

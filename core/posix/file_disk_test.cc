@@ -329,4 +329,20 @@ TEST_CASE("file_disk: an error in reading the log names its remedy") {
   CHECK(disk.last_error().contains("/log: Input/output error (EIO). Check the disk, mount it"));
 }
 
+TEST_CASE("file_disk: a full disk has spare files removed, and then takes the bytes") {
+  const TempFolder folder;
+  std::optional<FileLimit> limit;
+  FileDisk disk({.folder = folder.path(), .sync = {}, .punch = {}, .remove_spare_files = [&limit] {
+                   REQUIRE(limit);
+                   limit.reset();
+                   return true;
+                 }});
+  CHECK((disk.append(as_bytes("four")).ok() && disk.has_room(ByteCount(100))));
+  limit.emplace(6);
+  CHECK(disk.append(as_bytes("more")).ok());
+  limit.emplace(6);
+  CHECK(disk.has_room(ByteCount(100)));
+  CHECK(as_text(disk.read().value()) == "fourmore");
+}
+
 }  // namespace file_disk_test

@@ -8,6 +8,7 @@
 
 #include "core/base/config/config.h"
 #include "core/posix/data_folder.h"
+#include "core/posix/discarded_bytes.h"
 #include "core/posix/member_file.h"
 #include "core/posix/monotonic_clock.h"
 #include "core/posix/posix_error.h"
@@ -49,7 +50,7 @@ Address listening(const std::string& at, const std::string& found, const std::st
 }
 
 PollLoopSettings settings_of(const MemberConfig& config, const MemberEars& ears,
-                             std::function<SyncMark()> mark) {
+                             std::function<SyncMark()> mark, std::function<bool()> make_room) {
   check(config);
   ignore_write_signals();
   PollLoopSettings settings;
@@ -66,6 +67,7 @@ PollLoopSettings settings_of(const MemberConfig& config, const MemberEars& ears,
   settings.listen_peers = listening(self.listen_peers, self.peers, "listen_peers");
   settings.listen_clients = listening(self.listen_clients, self.clients, "listen_clients");
   settings.disk = {config.folder, config.synced, config.sync, {}, std::move(mark)};
+  settings.disk.remove_spare_files = std::move(make_room);
   settings.notice = ears.notice;
   return settings;
 }
@@ -91,7 +93,10 @@ Start start_in_folder(const MemberConfig& config, FileDisk& disk) {
                     .mark = disk.found_mark().trusted(),
                     .keeps_mark = config.synced,
                     .rejoins = config.rejoins};
-  if (claim) found.cluster = claim->cluster;
+  if (claim)
+    found.cluster = claim->cluster;
+  else  // After a rescue, the cluster's log may lack records that only the copies have.
+    keep_all_discarded(config.folder);
   const Start start = plan_start(config.node, found, random_number());
   disk.start_with(start.mark);
   claim_folder(config.folder, claim, start.config);
@@ -124,7 +129,9 @@ LoopbackWatch loopback_watch_of(const MemberConfig& config) {
 Member::Member(const MemberConfig& config, MemberEars ears)
     : config_(completed(config)),
       ears_(std::move(ears)),
-      loop_(settings_of(config_, ears_, [this] { return driver_.current_mark(); })),
+      loop_(settings_of(
+          config_, ears_, [this] { return driver_.current_mark(); },
+          [this] { return remove_replaced_copies(); })),
       loopback_(loopback_watch_of(config_)),
       start_(start_in_folder(config_, loop_.disk())),
       driver_(start_, sound_rules(), addresses_of(config_), roster_of(config_)),
@@ -199,6 +206,15 @@ void Member::report() {
       ears_.notice(notice);
     if (ears_.fact) ears_.fact(fact);
   }
+}
+
+bool Member::remove_replaced_copies() const {
+  if (driver_.node() == nullptr || !driver_.node()->replaces_lost_records()) return false;
+  const std::vector<std::string> removed = remove_spare_discarded(config_.folder);
+  for (const std::string& path : removed)
+    if (ears_.notice)
+      ears_.notice("removed " + path + " to make room: the leader's log replaces those records");
+  return !removed.empty();
 }
 
 std::string Member::notice_of(const Fact& fact) const {

@@ -86,6 +86,8 @@ class Member {
  private:
   void tell(const Happenings& happenings, bool look_at_clock);
   void report();
+  // Returns whether it has removed any (discarded_bytes.h).
+  bool remove_replaced_copies() const;
   // What the operator should know beyond the fact itself, such as the file; empty: nothing.
   std::string notice_of(const Fact& fact) const;
 

@@ -69,6 +69,7 @@ enum class Bug : std::uint8_t {
 
   // ---- full disks
   forgets_refused_generation,  // A node in doubt may have voted in the generation of a hello.
+  removes_only_copy,           // No other member may have the records behind a break.
   announces_refused_record,    // A follower in doubt would wait for that record.
 
   // ---- elections

@@ -9,6 +9,16 @@
 
 namespace quorate {
 
+namespace {
+
+// A leader serves once a quorum has the log that it began with, and an elected one's first entry.
+bool is_from_serving_leader(const NodeState& node, const Ship& ship) {
+  const Lsn needed = node.config.elects() ? ship.generation_start.next() : ship.generation_start;
+  return ship.high_water_mark >= needed && !ship.high_water_mark.is_none();
+}
+
+}  // namespace
+
 Hello Follower::hello(const NodeState& node) {
   const Lsn durable = node.log.durable();
   const bool is_restoring = node.is_restoring();
@@ -92,6 +102,7 @@ void Follower::shipped(NodeState& node, Time now, const PeerSaid& event, const S
   }
   ship_came_ = now;
   if (node.doubt.lasts() && !leader_last_) leader_last_ = ship.last_lsn;
+  if (node.doubt.lasts() && is_from_serving_leader(node, ship)) copies_serving_leader_ = true;
   if (!prev_matches(node, now, event.peer, ship, out)) return;
   awaits_reship_ = false;
   verified_ = std::max(verified_, std::min(ship.prev_lsn, node.log.last()));
@@ -321,6 +332,7 @@ bool Follower::lets_others_stand(NodeState& node, Time now) {
 
 void Follower::generation_entered() {
   has_heard_ = false;
+  copies_serving_leader_ = false;
   leader_ = NodeId();
   verified_ = Lsn();
   ack_owed_ = false;
@@ -377,6 +389,7 @@ void Follower::take_chunk(NodeState& node, Time now, const PeerSaid& event, cons
                           Effects& out) {
   if (chunk.for_adoption) return;  // we have won an election and stepped down since
   follow(node, now, event.peer, out);
+  copies_serving_leader_ = true;
   switch (intake_.take(node, now, event, chunk, out)) {
     case SnapshotIntake::Came::goes_on: return;
     case SnapshotIntake::Came::not_needed:

@@ -38,6 +38,8 @@ class Follower {
   }
   // Whose leader has not spoken yet.
   void generation_entered();
+  // Whether it has got, while in doubt, records of a leader that serves, or a leader's snapshot.
+  bool copies_serving_leader() const { return copies_serving_leader_; }
   // Is a snapshot of the leader's on its way to us?
   bool takes_snapshot() const { return intake_.is_under_way(); }
 
@@ -111,6 +113,7 @@ class Follower {
   bool ack_owed_ = false;       // the leader has asked, and waits for what is being synced
   bool awaits_reship_ = false;  // something was missing; what comes behind it is let pass
   bool wants_to_stand_ = false;
+  bool copies_serving_leader_ = false;
   std::uint8_t passes_ = 0;  // elections left to others since it last found a leader
   Time ship_came_;          // the last one, or since when we wait for one
   bool has_heard_ = false;  // a leader of the present generation ...

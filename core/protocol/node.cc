@@ -56,6 +56,12 @@ bool Node::is_serving() const {
   return leader != nullptr && leader->is_serving();
 }
 
+bool Node::replaces_lost_records() const {
+  if (!state_.doubt.lasts() || state_.planted(Bug::removes_only_copy)) return true;
+  const auto* follower = std::get_if<Follower>(&role_);
+  return follower != nullptr && follower->copies_serving_leader() && !state_.awaits_hellos();
+}
+
 NodeId Node::leader() const {
   if (leads()) return state_.config.id;
   if (!state_.config.elects()) return NodeConfig::leader();

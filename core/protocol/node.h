@@ -58,6 +58,9 @@ class Node {
   const Rules& rules() const { return *state_.rules; }
   const ReplicatedLog& log() const { return state_.log; }
   const Doubt& doubt() const { return state_.doubt; }
+  // Whether a serving leader's log has replaced the records that this node has lost, or is replacing
+  // them. Until then, what is left of those records may be their only copy.
+  bool replaces_lost_records() const;
   Hello hello() const { return Follower::hello(state_); }
   // None with a fixed leader, and until the node knows that its founding record is committed.
   ClusterIdentity identity() const { return identity_.settled(); }

@@ -5,7 +5,9 @@
 #include <ctime>
 #include <memory>
 #include <new>
+#include <utility>
 
+#include "core/posix/discarded_bytes.h"
 #include "core/posix/member.h"
 #include "core/posix/monotonic_clock.h"
 #include "core/posix/posix_error.h"
@@ -50,8 +52,9 @@ std::string local_time() {
 // What the node says, to its operator and to its parent.
 class Voice {
  public:
-  Voice(const NodeArguments& options, const NodeConfig& node)
+  Voice(const NodeArguments& options, const NodeConfig& node, std::string folder)
       : name_(options.id),
+        folder_(std::move(folder)),
         id_(node.id),
         log_(options.facts ? NodeLog::Shows::every_fact : NodeLog::Shows::changes, node.profile,
              node.members, node.is_leader()),
@@ -65,7 +68,12 @@ class Voice {
   void tell(const Fact& fact) {
     if (!few_facts_ || is_change_of_state(fact.kind)) facts_.add({id_, moment(), fact});
     if (fact.kind == FactKind::damage_found) return;  // a notice says it, with the file's name
-    say_any(log_.sentence(fact, is_change_of_state(fact.kind) ? moment() : Time()));
+    std::string sentence = log_.sentence(fact, is_change_of_state(fact.kind) ? moment() : Time());
+    if (fact.kind == FactKind::disk_refused && !sentence.empty())
+      for (const std::string& path : list_discarded(folder_))
+        sentence += ". " + path + " is kept, since it may be the only copy of its records: move it " +
+                    "to another disk";
+    say_any(sentence);
   }
   void stood_still(Duration span, bool was_busy) {
     say(log_.stood_still(span, was_busy, moment()));
@@ -82,6 +90,7 @@ class Voice {
   }
 
   std::string name_;
+  std::string folder_;
   NodeId id_;
   NodeLog log_;
   bool few_facts_;
@@ -143,7 +152,7 @@ int run_node(const NodeArguments& options) {
   make_usual_folder(cluster, options.id);
   config.node.stands_after = microseconds(options.stands_after_us);
   config.rejoins = options.rejoin;
-  Voice voice(options, config.node);
+  Voice voice(options, config.node, config.folder);
   exit_on_read_error("quorate: the log " + config.folder +
                          "/log can't be read: its disk has failed, or it was truncated" +
                          kUnreadableLogRemedy,

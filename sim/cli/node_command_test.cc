@@ -3,6 +3,7 @@
 
 #include <fcntl.h>
 #include <sys/file.h>
+#include <sys/resource.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
@@ -259,6 +260,77 @@ TEST_CASE("node: a torn tail, is cut and spoken of; damage within, is spoken of 
   damage.close();
   Run node = site.run("leader");
   CHECK(node.says("the log " + log + " is corrupted: CORRUPTION"));
+}
+
+namespace {
+
+// A cluster with a fixed leader, whose last member's log breaks in its first write.
+class BrokenSite : public Site {
+ public:
+  explicit BrokenSite(std::uint32_t members) : Site(members), name_(node_name(NodeId(members))) {
+    const std::unique_ptr<Run> leader(members > 1 ? new Run(run("leader")) : nullptr);
+    Run member = run(name_);
+    REQUIRE(comes_true([&] { return serves(*this); }));
+    REQUIRE(write_large().is_ok());
+    member.signal(SIGTERM);
+    REQUIRE(member.code() == 0);
+    std::fstream(data(name_) + "/log").seekp(90).put('\x7f');
+  }
+  RespAnswer write_large() const { return ask({"SET", "k", std::string(20'000, 'v')}); }
+  // No file of that member can grow as long as two such writes.
+  static void fill_disk(const Run& member) {
+    const rlimit limit{30'000, 30'000};
+    REQUIRE(::prlimit(member.pid(), RLIMIT_FSIZE, &limit, nullptr) == 0);
+  }
+  // Starts the member once, which saves the copy.
+  void save_copy() const { REQUIRE(run(name_).says("are saved in " + copy())); }
+  void rescue() const {
+    for (const char* file : {"/durable", "/member"}) fs::remove(data(name_) + file);
+  }
+  std::string copy() const { return data(name_) + "/discarded-47"; }
+
+ private:
+  std::string name_;
+};
+
+}  // namespace
+
+TEST_CASE("node: a full disk gives up the copy of a repair, but none that may be the only one") {
+  BrokenSite site(2);
+  const std::string earlier = site.data("follower-1") + "/discarded-1";
+  std::ofstream(earlier) << "of an earlier release";
+  bool is_spare = true;
+  SUBCASE("of this process") {}
+  SUBCASE("of an earlier process") { site.save_copy(); }
+  SUBCASE("from before a rescue") {
+    site.save_copy();
+    site.rescue();
+    is_spare = false;
+  }
+  const Run leader = site.run("leader"), follower = site.run("follower-1");
+  REQUIRE(comes_true([&] { return serves(site); }));
+  CHECK(fs::exists(site.copy()));
+  site.fill_disk(follower);
+  site.write_large();
+  REQUIRE(follower.says("the disk is full: could not write LSN="));
+  CHECK(contains(follower.out(), ". " + earlier + " is kept"));
+  CHECK(contains(follower.out(), "removed " + site.copy() + " to make room") == is_spare);
+  CHECK(contains(follower.out(), ". " + site.copy() + " is kept") == !is_spare);
+  CHECK((fs::exists(earlier) && fs::exists(site.copy()) == !is_spare));
+}
+
+TEST_CASE("node: a lone member keeps its copy when the disk is full") {
+  BrokenSite site(1);
+  SUBCASE("that it saves before the rescue") { site.save_copy(); }
+  SUBCASE("that it saves at the rescue") {}
+  site.rescue();
+  const Run member = site.run("leader");
+  REQUIRE(member.says("serves clients"));
+  site.fill_disk(member);
+  CHECK(site.write_large().is_ok());
+  CHECK_FALSE(site.write_large().is_ok());
+  CHECK(member.says(". " + site.copy() + " is kept"));
+  CHECK(fs::exists(site.copy()));
 }
 
 TEST_CASE("node: a log that nobody can read or write, is no reason to begin") {

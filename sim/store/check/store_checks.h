@@ -22,6 +22,7 @@
 #include "sim/store/check/always_handles_strangers.h"
 #include "sim/store/check/always_has_majority.h"
 #include "sim/store/check/always_hears_sound_peers.h"
+#include "sim/store/check/always_keeps_only_copy.h"
 #include "sim/store/check/always_keeps_promises.h"
 #include "sim/store/check/always_keeps_sound_leader.h"
 #include "sim/store/check/always_leader_is_complete.h"
@@ -74,6 +75,7 @@ using StoreChecks = std::tuple<
     AlwaysKeepsPromises,
     AlwaysDoubtsLostTail,
     AlwaysAnnouncesItsLog,
+    AlwaysKeepsOnlyCopy,
     AlwaysCountsWhatWasSent,
     AlwaysReadsConfirmed,
     AlwaysGivesBack,

@@ -38,6 +38,7 @@ constexpr Clause kClauses[] = {
     {"S32", "a promise outlives the disk"},
     {"S33", "a leader announces the log that it has"},
     {"S34", "a sync is recorded"},
+    {"S36", "an only copy stays"},
     {"L1", "the cluster recovers"},
     {"L2", "requests succeed again"},
     {"L3", "a healthy majority commits"},
