@@ -83,6 +83,9 @@ enum class Bug : std::uint8_t {
   cuts_to_its_mark_at_step_down,  // Acks may be on their way, and this copy is one of a majority.
   full_leader_stays,              // A leader with a full disk makes way for a majority with room.
   follows_stalled_leader,         // A leader that can't commit is abandoned (stall_watch.h).
+  ignores_slow_sync,              // Each election would be given up before its votes are durable.
+  remembers_slow_sync,            // Once the disk is fast again, the usual timeouts apply.
+  drops_late_votes,               // The voters' disks may be slower than the candidate's.
   ships_late_after_reconnect,     // A follower that connects is shipped to at once.
 
   // ---- reads and forwarded requests

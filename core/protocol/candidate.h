@@ -4,7 +4,8 @@
 // Data of the role and its steps. The first question (pre-vote) costs nobody anything: so a node
 // that is cut off doesn't come back with a generation that deposes a good leader. The candidate's
 // own vote is durable before it asks for any other. A vote counts once per voter, in the generation
-// it was given for; a majority of all members elects.
+// it was given for; a majority of all members elects. The voters' disks may be slow, so their votes
+// still count while the candidate asks for the pre-votes of its next attempt.
 // Source: Raft 5.2; the first question is section 9.6 of Ongaro's thesis.
 #pragma once
 
@@ -42,22 +43,26 @@ class Candidate {
   const BestLog& best() const { return best_; }
 
  private:
-  void take_generation(NodeState& node, Time now, Effects& out);
-  void ask(NodeState& node, Time now, NodeId peer, Effects& out);
-  void ask_all(NodeState& node, Time now, Effects& out);
-  // Counts a vote; returns whether they are enough.
-  bool count(NodeState& node, NodeId voter, Ballot ballot, Effects& out);
-
-  Generation proposed_;
-  bool is_pre_ = true;
-  bool has_asked_ = false;  // the own vote is durable, and so the others may be asked
-  bool has_won_ = false;
   struct Tally {                 // Each set has a bit for a member, as in Links.
     std::uint32_t answered = 0;  // with anything but a refusal
     std::uint32_t granted = 0;
     std::uint32_t conditional = 0;
     int grants = 0;
-  } tally_;
+  };
+  // What has become of its own vote in the present generation.
+  enum class OwnVote : std::uint8_t { none, syncing, durable };
+
+  void take_generation(NodeState& node, Time now, Effects& out);
+  static void ask(NodeState& node, Time now, NodeId peer, bool is_pre, Effects& out);
+  static void ask_all(NodeState& node, Time now, bool is_pre, Effects& out);
+  // Counts a vote or pre-vote; returns whether they are enough.
+  bool count(NodeState& node, NodeId voter, Ballot ballot, bool is_pre, Effects& out);
+
+  bool asks_pre_votes_ = false;
+  Tally pre_votes_;  // for the next generation
+  OwnVote own_vote_ = OwnVote::none;
+  Tally votes_;
+  bool has_won_ = false;
   BestLog best_;
 };
 

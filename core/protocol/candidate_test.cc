@@ -133,7 +133,7 @@ TEST_CASE("candidate: whoever connects meanwhile, is asked what the others were 
   CHECK(seat.sent() == "3<hello 0, 3<vote for 1 with 0");
 }
 
-TEST_CASE("candidate: an election that nobody wins in time, is begun anew and old votes are void") {
+TEST_CASE("candidate: an election that nobody wins in time is begun anew, without its pre-votes") {
   Seat seat("", seat_config(5));
   seat.stand();
   seat.would(2, 1);
@@ -145,8 +145,60 @@ TEST_CASE("candidate: an election that nobody wins in time, is begun anew and ol
   CHECK(seat.sent().starts_with("2<vote for 1"));
   seat.votes(2, 1);
   CHECK(seat.stand().starts_with("2<would you vote for 2 with 0"));
-  seat.votes(3, 1);  // too late
-  CHECK((seat.role() == "stands" && seat.generation() == 1));
+  SUBCASE("its votes count until the next generation begins") {
+    seat.would(4, 2);
+    seat.votes(3, 1);
+    CHECK((seat.role() == "leads" && seat.generation() == 1));
+  }
+  SUBCASE("and no longer") {
+    seat.would(4, 2);
+    seat.would(5, 2);
+    seat.sync();
+    seat.votes(3, 2);
+    seat.votes(4, 1);
+    CHECK((seat.role() == "stands" && seat.generation() == 2));
+  }
+}
+
+TEST_CASE("candidate: a slow sync of a vote puts off the next election, and only that one") {
+  Seat seat;
+  SUBCASE("its own") {
+    seat.stand();
+    seat.would(2, 1);
+  }
+  SUBCASE("for another") { seat.asks(2, 1); }
+  for (int tick = 0; tick < 200; ++tick) seat.pass(10);
+  CHECK(seat.sent() == "");
+  seat.would_you(3, 2);
+  CHECK(seat.sent().starts_with("3<no vote"));
+  seat.sync();
+  seat.sent();
+  seat.pass(299);
+  CHECK(seat.sent() == "");
+  seat.pass(301);
+  CHECK(seat.sent().starts_with("2<would you vote for 2"));
+  seat.would(2, 2);  // This sync is fast.
+  seat.pass(10);
+  seat.would_you(3, 3);
+  CHECK(seat.sent().starts_with("3<I would vote"));
+}
+
+TEST_CASE("candidate: with a time of its own it asks exactly then, but awaits its slow sync") {
+  NodeConfig config = seat_config(3);
+  config.stands_after = milliseconds(400);
+  Seat seat("", config);
+  seat.pass(400);
+  seat.would(2, 1);
+  seat.sent();
+  seat.pass(399);
+  CHECK(seat.sent() == "");
+  seat.pass(1);
+  CHECK(seat.sent().starts_with("2<would you vote for 2"));
+  seat.would(2, 2);
+  CHECK(seat.generation() == 1);
+  seat.sync();
+  seat.votes(2, 1);
+  CHECK(seat.role() == "leads");
 }
 
 TEST_CASE("candidate: its log, is told as far as it is durable") {

@@ -27,7 +27,7 @@ bool Voter::asked(NodeState& node, Time now, NodeId candidate, const VoteRequest
   const auto refusal =
       node.rules->judge_vote({request, candidate, node.config.election, wal.voted_for(), durable,
                               wal.generation_at(durable), hears_leader, restoring, wal.base(),
-                              node.started_damaged});
+                              node.started_damaged, awaits_slow_sync(node, now)});
   if (refusal) {
     out.note(FactKind::vote_refused, candidate, request.last_lsn, request.proposed.value(),
              static_cast<std::uint64_t>(*refusal));

@@ -5,6 +5,11 @@
 // have the same generation, whatever crashes in between (Raft 5.2, figure 2).
 // Timeouts are drawn between once and twice the configured one, from the node's seed, its number
 // and how many it has drawn before: so two nodes seldom stand at the same moment, again and again.
+//
+// An election needs a sync of the candidate, and then one of each voter, and no fixed timeout
+// covers those on every disk. So a node measures how long its generation or vote has waited for the
+// disk. While that sync is slow, the node helps to begin no further election, and its timeout
+// counts from the sync's end. Nothing of that outlasts the sync.
 #pragma once
 
 #include "core/protocol/node_state.h"
@@ -13,6 +18,15 @@ namespace quorate {
 
 // The next one. Counts it.
 Duration draw_election_timeout(NodeState& node);
+
+// Whether its generation or vote is not durable yet, and has waited too long for one election
+// timeout to cover the election: the candidate and a voter may each need two syncs.
+inline bool awaits_slow_sync(const NodeState& node, Time now) {
+  constexpr std::int64_t kSyncsOfElection = 4;
+  return node.promised_at < now &&
+         kSyncsOfElection * (now - node.promised_at).us() > node.config.election_timeout.us() &&
+         !node.planted(Bug::ignores_slow_sync);
+}
 
 // The ballot with which this node supports a candidate, or itself.
 inline Ballot support_of(const NodeState& node) {

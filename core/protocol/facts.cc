@@ -74,6 +74,7 @@ std::string refusal_text(VoteRefusal refusal) {
     case VoteRefusal::voted: return "it has already voted for another node";
     case VoteRefusal::leader_lives: return "it has just heard from a leader";
     case VoteRefusal::restoring: return "it is not yet sure that its own log is complete";
+    case VoteRefusal::slow_sync: return "its slow disk is still storing its generation or vote";
   }
   return "?";
 }

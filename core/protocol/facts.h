@@ -99,6 +99,7 @@ enum class VoteRefusal : std::uint8_t {
   voted,         // the vote went to another
   leader_lives,  // a leader was heard a moment ago, or is the voter itself
   restoring,     // the voter doesn't know what its own log has lost
+  slow_sync,     // its disk is still storing its part of the present election
 };
 
 enum class StepDown : std::uint8_t {

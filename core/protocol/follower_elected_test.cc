@@ -119,7 +119,7 @@ TEST_CASE("follower_elected: who stood in vain, has forgotten what was verified 
 }
 
 TEST_CASE("follower_elected: who stood in vain, asks though nothing is committed yet") {
-  Seat seat("", seat_that_beats());
+  Seat seat("g1", seat_that_beats());
   seat.shipped(2, 1, "0", "+@1", 0);
   CHECK(seat.stand().find("2<would you") != std::string::npos);
   seat.sync();  // too late for an ack

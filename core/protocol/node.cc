@@ -143,6 +143,7 @@ void Node::on(Time now, const PeerGone& event, Effects& out) {
 
 [[gnu::flatten]] void Node::on(Time now, const Synced& event, Effects& out) {
   if (state_.log.synced(event.up_to)) out.note(FactKind::synced, NodeId(), state_.log.durable());
+  allow_for_sync(now);
   if (state_.config.elects()) voter_.synced(state_, now, out);
   if (auto* leader = std::get_if<Leader>(&role_))
     leader->synced(state_, now, out);
@@ -188,6 +189,7 @@ void Node::on(Time now, const AppendRefused& event, Effects& out) {
   if (state_.log.applied() != applied)
     state_.state_rebuilt(std::min(applied, state_.log.last()), out);
   voter_.forget();
+  allow_for_sync(now);
   const bool is_in_office = leads() && state_.log.wal().last_generation() == before;
   if (state_.config.elects() && !is_in_office) {
     // A cut or a snapshot that the disk refused is undone: what was learned to be committed with it
@@ -224,6 +226,7 @@ void Node::on(Time now, const DeadlinePassed&, Effects& out) {
   forwards_.expire(state_, now, out);
   if (state_.deadlines.due(DeadlineName::doubt, now)) doubt_deadline(out);
   if (state_.config.elects() && !leads()) beat(now, out);
+  allow_for_sync(now);
   if (auto* leader = std::get_if<Leader>(&role_))
     leader->deadline(state_, now, out);
   else if (auto* candidate = std::get_if<Candidate>(&role_))
@@ -401,6 +404,15 @@ bool Node::hears_leader(Time now) const {
   if (leads()) return true;
   const auto* follower = std::get_if<Follower>(&role_);
   return follower != nullptr && follower->hears_leader(state_, now);
+}
+
+void Node::allow_for_sync(Time now) {
+  if (state_.promised_at == Time::never()) return;
+  const bool is_slow = awaits_slow_sync(state_, now);
+  if (is_slow && !leads() && state_.config.stands_after == Duration())
+    state_.deadlines.set(DeadlineName::election, now + draw_election_timeout(state_));
+  if (state_.log.generation_is_durable() && !(is_slow && state_.planted(Bug::remembers_slow_sync)))
+    state_.promised_at = Time::never();
 }
 
 void Node::hear(Time now, const PeerSaid& event, Effects& out) {

@@ -47,6 +47,8 @@ class Node {
       leader->turn_ended(state_, now, out);
       if (state_.config.elects() && out.replies.size() > replies) hand_back(now, replies, out);
     }
+    if (state_.config.elects() && !state_.log.generation_is_durable())
+      state_.promised_at = std::min(state_.promised_at, now);
     assert_invariants();
     state_.woken_last = now;
   }
@@ -58,8 +60,8 @@ class Node {
   const Rules& rules() const { return *state_.rules; }
   const ReplicatedLog& log() const { return state_.log; }
   const Doubt& doubt() const { return state_.doubt; }
-  // Whether a serving leader's log has replaced the records that this node has lost, or is replacing
-  // them. Until then, what is left of those records may be their only copy.
+  // Whether a serving leader's log has replaced the records that this node has lost, or is
+  // replacing them. Until then, what is left of those records may be their only copy.
   bool replaces_lost_records() const;
   Hello hello() const { return Follower::hello(state_); }
   // None with a fixed leader, and until the node knows that its founding record is committed.
@@ -140,6 +142,8 @@ class Node {
                                            Effects& out);
   [[gnu::cold, gnu::noinline]] void drop_failed_founding(Time now, NodeId peer, Effects& out);
   bool hears_leader(Time now) const;
+  // Starts the election timeout anew if a sync is slow (election.h), and notes that it has ended.
+  void allow_for_sync(Time now);
   void beat(Time now, Effects& out);
   // A client's request that is another's to answer.
   [[gnu::noinline]] void pass_on(Time now, const ClientRequest& event, Effects& out);

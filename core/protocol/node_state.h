@@ -50,6 +50,8 @@ struct NodeState {
   Lsn high_water_mark;
   Time snapshot_put_off;  // until then none is taken: the disk had no room for the last one
   Time woken_last;        // when the step before this one was
+  // With elections: since when its generation or vote has waited to become durable.
+  Time promised_at = Time::never();
   std::uint64_t election_draws = 0;  // deadlines drawn so far
   // Work is left that takes more than one turn. Node::take_step clears this, and whoever still has
   // some after the step sets it again.

@@ -32,6 +32,7 @@ std::optional<VoteRefusal> Rules::judge_vote(const VoteCase& asked) const {
   const bool is_decided = asked.last_generation == asked.request.proposed;
   if (is_older && (asked.rule == ElectionRule::most_up_to_date || is_decided))
     return VoteRefusal::older_log;
+  if (asked.request.is_pre && asked.awaits_slow_sync) return VoteRefusal::slow_sync;
   return {};
 }
 

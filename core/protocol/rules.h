@@ -56,6 +56,7 @@ struct VoteCase {
   bool restoring;     // the voter's log has lost records to damage
   Lsn base = {};      // up to there a snapshot has replaced the voter's log
   bool started_damaged = false;  // whether or not it has those records back by now
+  bool awaits_slow_sync = false;  // for its generation or its vote (election.h)
 };
 
 // A follower's own log, as a snapshot is about to replace it.
@@ -198,7 +199,8 @@ class Rules {
   virtual int votes_needed(int members) const { return members / 2 + 1; }
   // May this vote be given? Once a generation (Raft 5.2); under most_up_to_date to no log that is
   // older than ours (Raft 5.4.1); never by one who doesn't know what its own log has lost
-  // (Protocol-Aware Recovery). Would it be given? Not while a leader is heard (Raft thesis 9.6).
+  // (Protocol-Aware Recovery). Would it be given? Not while a leader is heard (Raft thesis 9.6),
+  // nor while the voter's slow disk holds up the present election.
   virtual std::optional<VoteRefusal> judge_vote(const VoteCase& asked) const;
   // How many members must it hear, itself included? A majority (jgroups-raft #17).
   virtual int must_hear(int members) const { return members / 2 + 1; }

@@ -57,7 +57,7 @@ class Voice {
         folder_(std::move(folder)),
         id_(node.id),
         log_(options.facts ? NodeLog::Shows::every_fact : NodeLog::Shows::changes, node.profile,
-             node.members, node.is_leader()),
+             node.members, node.is_leader(), node.write_timeout),
         few_facts_(options.few_facts),
         facts_(options.facts_fd) {}
 
@@ -68,10 +68,11 @@ class Voice {
   void tell(const Fact& fact) {
     if (!few_facts_ || is_change_of_state(fact.kind)) facts_.add({id_, moment(), fact});
     if (fact.kind == FactKind::damage_found) return;  // a notice says it, with the file's name
-    std::string sentence = log_.sentence(fact, is_change_of_state(fact.kind) ? moment() : Time());
+    std::string sentence = log_.sentence(fact, log_.needs_time(fact) ? moment() : Time());
     if (fact.kind == FactKind::disk_refused && !sentence.empty())
       for (const std::string& path : list_discarded(folder_))
-        sentence += ". " + path + " is kept, since it may be the only copy of its records: move it " +
+        sentence += ". " + path +
+                    " is kept, since it may be the only copy of its records: move it " +
                     "to another disk";
     say_any(sentence);
   }

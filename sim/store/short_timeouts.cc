@@ -61,7 +61,9 @@ std::vector<Timeout> timeouts_of(const Scenario& scenario, Delays counted) {
   std::int64_t recovery_us = kRoundsOfRecovery * round_us;
   if (scenario.elects) {
     const std::int64_t election_us = 2 * (round_us + late_us);  // a vote, and the first entry
-    all.push_back({"cluster.election_timeout_ms", keys.election_timeout_ms.min, election_us});
+    // Nodes allow for slow syncs by themselves (core/protocol/election.h).
+    all.push_back({"cluster.election_timeout_ms", keys.election_timeout_ms.min,
+                   2 * (trip_us + late_message_us)});
     recovery_us += kElectionsOfRecovery * 2 * kMargin * election_us;
     // The first write waits for an election, of which its client's retries cover a part.
     write_us = std::max(write_us, recovery_us / 2 - manners_of(/*elects=*/true).patience.us());

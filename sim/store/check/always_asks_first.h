@@ -22,7 +22,7 @@ class AlwaysAsksFirst : public Diagnostic {
     may_stand_at_[started.node] = Time();
   }
 
-  // Each campaign discards the votes of the one before.
+  // Each campaign discards the pre-votes of the one before.
   void on(const event::Decided<FactKind::stood>& fact) {
     const Node* node = running_on(fact.node);
     if (fact.b == 0 || node == nullptr) return;

@@ -45,14 +45,19 @@ class AlwaysCountsWhatWasSent : public Diagnostic {
     sent_[fact.peer][fact.node].held = fact.lsn;
   }
 
-  void on(const event::Decided<FactKind::stood>& fact) { campaign_[fact.node] = {fact.b != 0, 0}; }
+  // The votes of an election still count during the pre-vote for the next one.
+  void on(const event::Decided<FactKind::stood>& fact) {
+    if (fact.b == 0) election_[fact.node] = {fact.a};
+    pre_vote_[fact.node] = {fact.b == 0 ? 0 : fact.a};
+  }
   void on(const event::Decided<FactKind::vote_counted>& fact) {
-    Campaign& campaign = campaign_[fact.node];
+    const bool is_pre = fact.a == pre_vote_[fact.node].generation;
+    Campaign& campaign = (is_pre ? pre_vote_ : election_)[fact.node];
     campaign.voters |= bit(fact.peer);
     if (std::cmp_greater(fact.b, std::popcount(campaign.voters)))
       near_miss("{} counts {} votes from {} nodes", fact.node, fact.b,
                 std::popcount(campaign.voters));
-    if (!campaign.is_pre && !log(fact.peer).has_vote(Generation(fact.a), fact.node))
+    if (!is_pre && !log(fact.peer).has_vote(Generation(fact.a), fact.node))
       near_miss("{} counted a vote in {} that {} has not given", fact.node, Generation(fact.a),
                 fact.peer);
   }
@@ -65,7 +70,7 @@ class AlwaysCountsWhatWasSent : public Diagnostic {
     std::uint64_t ticket = 0;  // the highest forwarded request id since the receiver's last hello
   };
   struct Campaign {
-    bool is_pre = true;
+    std::uint64_t generation = 0;
     NodeSet voters = 0;
   };
 
@@ -86,7 +91,7 @@ class AlwaysCountsWhatWasSent : public Diagnostic {
   // By leader: the followers that have withdrawn acks, until their next ack.
   PerPeer<NodeSet> has_lost_{};
   PerPeer<Generation> generation_{};
-  PerPeer<Campaign> campaign_{};
+  PerPeer<Campaign> pre_vote_{}, election_{};
 };
 
 }  // namespace quorate::sim

@@ -25,6 +25,15 @@ class AlwaysTakesPart : public Diagnostic {
     had_trouble_ |= bit(fact.node);
   }
 
+  void on(const event::Appended& appended) {
+    if (appended.added.op == Op::generation) promising_ |= bit(appended.node);
+  }
+  void on(const event::TurnOver& turn) {
+    if (!contains(promising_, turn.node)) return;
+    const Node* node = running_on(turn.node);
+    if (node != nullptr && node->log().generation_is_durable()) promising_ &= ~bit(turn.node);
+  }
+
   void on(const event::Said& said) {
     if (!said.is(TappedKind::vote_request)) return;
     Campaign& campaign = campaigns_[said.node];
@@ -73,6 +82,8 @@ class AlwaysTakesPart : public Diagnostic {
     const Campaign& campaign = campaigns_[fact.peer];
     switch (static_cast<VoteRefusal>(fact.b)) {
       case VoteRefusal::restoring: return "its log were damaged";
+      case VoteRefusal::slow_sync:
+        return contains(promising_, fact.node) ? nullptr : "its disk were still syncing";
       case VoteRefusal::voted:
         return std::ranges::any_of(evidence().nodes, is_rival) ? nullptr
                                                                : "it had voted for another";
@@ -105,6 +116,7 @@ class AlwaysTakesPart : public Diagnostic {
   }
 
   NodeSet had_trouble_ = 0;  // the nodes that had damage or a full disk, or installed a snapshot
+  NodeSet promising_ = 0;  // the nodes whose generation or vote was not durable as their turn began
   PerPeer<Campaign> campaigns_{};
 };
 

@@ -38,6 +38,8 @@ class AlwaysWorkIsUnderWay : public Diagnostic {
     active_ |= bit(fact.node);
     strayed_ |= bit(fact.node);
     refused_by_[fact.node] = health().doubts_tail(fact.node) ? ~NodeSet() : 0;
+    const Node* node = running_on(fact.node);
+    is_held_up_[fact.node] = fact.b == 1 && node != nullptr && !node->log().generation_is_durable();
     // A candidate ignores a request for its snapshot, so an adoption from it may have to time out.
     for (NodeId& source : source_)
       if (source == fact.node) source = NodeId();
@@ -52,6 +54,7 @@ class AlwaysWorkIsUnderWay : public Diagnostic {
   }
   void on(const event::Decided<FactKind::vote_given>& fact) {
     if (health().doubts_tail(fact.node)) refused_by_[fact.peer] |= bit(fact.node);
+    if (fact.b == 0) is_held_up_[fact.node] = true;
   }
   void on(const event::Decided<FactKind::disk_refused>& fact) {
     for (NodeSet& refusers : refused_by_) refusers |= bit(fact.node);
@@ -110,7 +113,7 @@ class AlwaysWorkIsUnderWay : public Diagnostic {
   }
 
   [[gnu::noinline]] void look_at_candidate(NodeId node) const {
-    if (health().is_idle(node) &&
+    if (health().is_idle(node) && !is_held_up_[node] &&
         1 + std::popcount(at_rest_with(node, refused_by_[node])) >= evidence().quorum)
       near_miss("{} still stands for election, but a majority has not refused it and is idle",
                 node);
@@ -205,6 +208,8 @@ class AlwaysWorkIsUnderWay : public Diagnostic {
   NodeSet fetched_from_ = 0;
   bool has_news_ = false;  // some node has had a turn since the last event::Lull
   bool may_have_requests_ = false;
+  // Whether a sync of its generation or vote may have made a candidate's pre-votes void.
+  PerPeer<bool> is_held_up_{};
   PerPeer<NodeSet> refused_by_{};  // by candidate, in its current campaign
   PerPeer<NodeId> source_{};       // by leader: the node whose log it adopts
   PerPeer<Time> entered_at_{};     // when the node entered its generation

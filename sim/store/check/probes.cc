@@ -48,7 +48,8 @@ void Probes::refused(VoteRefusal why) {
     case VoteRefusal::older_log: return saw(sometimes("vote_refused_for_older_log"));
     case VoteRefusal::voted: return saw(sometimes("vote_refused_as_given"));
     case VoteRefusal::leader_lives: return saw(sometimes("vote_refused_while_leader_lives"));
-    case VoteRefusal::restoring: return;
+    case VoteRefusal::restoring:
+    case VoteRefusal::slow_sync: return;
   }
 }
 

@@ -33,7 +33,7 @@ struct Mistake : WrongRules {
   std::string_view about;   // what it does, in a sentence
   std::string_view source;  // who made it
   Profile profile;          // in which it shows
-  // The scenario that `--find` runs if no swarm reaches this mistake; otherwise empty.
+  // The scenario that `--find` runs if the union swarms miss this mistake; otherwise empty.
   std::string_view scenario;
 };
 

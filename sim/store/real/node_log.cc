@@ -93,6 +93,30 @@ std::string NodeLog::waiting_sentence() const {
   return absent.empty() ? "" : "does not serve yet, and has no connection to " + absent;
 }
 
+bool NodeLog::needs_time(const Fact& fact) const {
+  if (fact.kind == FactKind::appended) return timed_.is_none();
+  return fact.kind == FactKind::synced || is_change_of_state(fact.kind);
+}
+
+std::string NodeLog::sentence_on_sync(const Fact& synced, Time now) {
+  constexpr Duration kFastFor = milliseconds(10'000);
+  if (timed_.is_none() || synced.lsn < timed_) return "";
+  timed_ = Lsn();
+  const std::int64_t took_ms = (now - timed_since_).us() / 1000;
+  const std::int64_t timeout_ms = write_timeout_.us() / 1000;
+  // A write may first have to wait for the sync that is under way.
+  if (2 * took_ms > timeout_ms) {
+    if (std::exchange(slow_at_, now)) return "";
+    return "the disk took " + std::to_string(took_ms) +
+           " ms to store a record, so writes may time out: check the disk, or raise "
+           "write_timeout_ms from " +
+           std::to_string(timeout_ms) + " to " + std::to_string((3 * took_ms / 100 + 1) * 100);
+  }
+  if (!slow_at_ || now < *slow_at_ + kFastFor) return "";
+  slow_at_.reset();
+  return "the disk is fast enough for write_timeout_ms again";
+}
+
 std::string NodeLog::lasting(Time now) {
   if (alone_since_ < now && now - alone_since_ >= kLasts) {
     alone_since_ = Time::never();
@@ -119,6 +143,7 @@ std::string NodeLog::lasting(Time now) {
 
 std::string NodeLog::stood_still(Duration span, bool was_busy, Time now) {
   holds_until_ = now + kLasts;
+  timed_ = Lsn();
   const std::string ms = std::to_string(span.us() / 1000) + " ms";
   if (was_busy) return "was unresponsive for " + ms + " because of a burst of work";
   return "did not run for " + ms +
@@ -131,6 +156,7 @@ std::string NodeLog::sentence(const Fact& fact, Time now) {
   if (fact.kind == FactKind::started && members_ > 1) alone_since_ = now;
   if (fact.kind == FactKind::started && is_fixed_leader_) loading_since_ = now;
   if (fact.kind == FactKind::serving) loading_since_ = Time::never();
+  if (fact.kind == FactKind::log_cut || fact.kind == FactKind::disk_refused) timed_ = Lsn();
   if (is_said(fact)) return "";
   if (fact.kind == FactKind::peer_connected || fact.kind == FactKind::peer_gone || is_silent(fact))
     return sentence_on(links_[fact.peer], fact, now);
@@ -141,9 +167,14 @@ std::string NodeLog::sentence(const Fact& fact, Time now) {
   switch (fact.kind) {
     case FactKind::disk_refused:
       return std::exchange(refused_, fact.lsn).is_none() ? narrate(fact, profile_) : "";
+    case FactKind::appended:
+      if (!timed_.is_none()) return "";
+      timed_ = fact.lsn;
+      timed_since_ = now;
+      return "";
     case FactKind::synced:
-      if (refused_.is_none() || fact.lsn < refused_) return "";  // what came before it
-      refused_ = Lsn();
+      if (refused_.is_none() || fact.lsn < refused_) return sentence_on_sync(fact, now);
+      refused_ = timed_ = Lsn();
       return "the disk has room again";
     case FactKind::no_space_heard:
       return full_peers_.insert(fact.peer).second ? narrate(fact, profile_) : "";

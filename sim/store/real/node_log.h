@@ -25,12 +25,18 @@ class NodeLog {
  public:
   enum class Shows { changes, every_fact };
   explicit NodeLog(Shows shows = Shows::changes, Profile profile = Profile::ack_quorum,
-                   std::uint32_t members = 1, bool is_fixed_leader = false)
-      : shows_(shows), profile_(profile), members_(members), is_fixed_leader_(is_fixed_leader) {}
+                   std::uint32_t members = 1, bool is_fixed_leader = false,
+                   Duration write_timeout = NodeConfig().write_timeout)
+      : shows_(shows),
+        profile_(profile),
+        members_(members),
+        is_fixed_leader_(is_fixed_leader),
+        write_timeout_(write_timeout) {}
 
-  // What to say about it, a sentence without an end; empty: nothing. `now` counts for changes of
-  // state only.
+  // What to say about it, a sentence without an end; empty: nothing. `now` counts only if
+  // needs_time(fact).
   std::string sentence(const Fact& fact, Time now = Time());
+  bool needs_time(const Fact& fact) const;
   // The same, about what has lasted until now. To be asked now and then.
   std::string lasting(Time now);
   // The node did nothing for so long, until now. It learns all at once of the connections that
@@ -51,11 +57,17 @@ class NodeLog {
   bool is_said(const Fact& fact);
   std::string sentence_on(Link& link, const Fact& fact, Time now);
   std::string waiting_sentence() const;
+  std::string sentence_on_sync(const Fact& synced, Time now);
 
   Shows shows_;
   Profile profile_;
   std::uint32_t members_;
   bool is_fixed_leader_;
+  Duration write_timeout_;
+  // One record at a time is timed, from its append to its sync.
+  Lsn timed_;
+  Time timed_since_;
+  std::optional<Time> slow_at_;  // of the last slow sync, until the disk is said to be fast again
   Time alone_since_ = Time::never();  // started then, and has heard of nobody
   Time loading_since_ = Time::never();  // a fixed leader that started then, and does not serve yet
   Lsn refused_;                       // found no room; none: there is room

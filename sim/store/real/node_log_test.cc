@@ -166,3 +166,29 @@ TEST_CASE("node log: connections that end for lack of room are blamed on the dis
       text += said(log, kind, NodeId(2));
   CHECK(text.ends_with("keeps closing: the disk has no room to record the new generation"));
 }
+
+TEST_CASE(
+    "node log: a disk that is too slow for write_timeout_ms is named once, until it is fast") {
+  NodeLog log;
+  Time now;
+  Lsn lsn;
+  const auto store_in = [&](std::int64_t ms, bool stands_still = false) {
+    lsn = lsn.next();
+    REQUIRE(log.needs_time({FactKind::appended, NodeId(), lsn}));
+    log.sentence({FactKind::appended, NodeId(), lsn}, now);
+    now = now + milliseconds(ms);
+    if (stands_still) log.stood_still(milliseconds(ms), false, now);
+    CHECK(log.sentence({FactKind::synced, NodeId(), lsn.prev()}, now) == "");
+    return log.sentence({FactKind::synced, NodeId(), lsn}, now);
+  };
+  CHECK(store_in(500) == "");
+  CHECK(store_in(5000, /*stands_still=*/true) == "");
+  CHECK(store_in(640) ==
+        "the disk took 640 ms to store a record, so writes may time out: check the disk, or raise "
+        "write_timeout_ms from 1000 to 2000");
+  CHECK(store_in(2000) == "");
+  CHECK(store_in(1) == "");
+  now = now + milliseconds(10'000);
+  CHECK(store_in(1) == "the disk is fast enough for write_timeout_ms again");
+  CHECK(store_in(900) != "");
+}

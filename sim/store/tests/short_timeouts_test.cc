@@ -39,7 +39,7 @@ TEST_CASE("short timeouts: with the values that the report gives, all writes suc
   for (const char* text :
        {R"({"network": {"delay_ms": 60}})", R"({"network": {"delay_ms": 700}})",
         R"({"profile": "replicated_log", "network": {"delay_ms": 60}})",
-        R"({"profile": "replicated_log", "disk": {"sync_ms": 400}})",
+        R"({"profile": "replicated_log", "disk": {"sync_ms": 2000}})",
         R"({"faults": [{"fault": "delay", "node": "follower-2", "by_ms": 500, "for_ms": 9000}]})",
         R"({"faults": [{"fault": "delay", "node": "follower-2", "by_ms": 500, "for_ms": 9000}],
             "expect": {"ok": 5}})"}) {
