@@ -19,6 +19,13 @@
 
 namespace quorate {
 
+// What may be buffered for one connection, one way.
+inline constexpr std::size_t kMaxBuffered = std::size_t{4} << 20;
+// Answers that may wait for room or for the end of the turn: who has so many gets no further.
+inline constexpr std::size_t kMaxAnswers = std::size_t{1} << 20;
+// The least room that a read is given.
+inline constexpr std::size_t kLeastRoom = 256;
+
 enum class ConnectionKind : std::uint8_t {
   unused,
   client,

@@ -182,7 +182,7 @@ TEST_CASE("driver: a client that takes its answers slowly, is waited for and not
   leader.at(client).room = 0;
   for (int n = 0; n < 50; ++n) {
     leader.asks(client, "GET k\r\n");
-    CHECK(leader.driver.most_buffered() <= Driver::kMaxBuffered);
+    CHECK(leader.driver.most_buffered() <= kMaxBuffered);
   }
   REQUIRE_FALSE(leader.at(client).closed);
   const std::size_t all = std::size_t{50} * ((1 << 20) + std::string("$1048576\r\n\r\n").size());
@@ -286,7 +286,7 @@ TEST_CASE("driver: empty requests, are dropped as they come and ask for nothing"
   const SocketId client = leader.client(11);
   std::string empty;
   for (int n = 0; n < 1000; ++n) empty += "\r\n*0\r\n";
-  for (std::size_t asked = 0; asked <= Driver::kMaxBuffered; asked += empty.size())
+  for (std::size_t asked = 0; asked <= kMaxBuffered; asked += empty.size())
     leader.asks(client, empty);
   CHECK(leader.driver.most_buffered() < 1000);
   leader.asks(client, "PING\r\n");
@@ -312,7 +312,7 @@ TEST_CASE("driver: SET with NX is answered with OK or nil, also among other writ
   LeaderStage leader;
   const SocketId client = leader.client(11);
   std::string requests = "SET k 'a b' NX\r\n", answers = "+OK\r\n";
-  for (std::uint32_t n = 0; n < Driver::kMaxUnanswered; ++n) {
+  for (std::uint32_t n = 0; n < ClientIo::kMaxUnanswered; ++n) {
     requests += "SETNX k c\r\nSET k d NX\r\nDEL other\r\n";
     answers += ":0\r\n$-1\r\n:0\r\n";
   }
@@ -386,13 +386,13 @@ TEST_CASE("driver: a pipeline times out only when its answers stop, and then all
 TEST_CASE("driver: a write does not time out because its client was slow to take earlier answers") {
   LeaderStage leader;
   const SocketId client = leader.client(11);
-  leader.asks(client, set("k", std::string(Driver::kMaxAnswers, 'v')));
+  leader.asks(client, set("k", std::string(kMaxAnswers, 'v')));
   leader.quorum();
   leader.at(client).room = 0;
   leader.asks(client, "GET k\r\nSET k v\r\n");
   leader.world.time = leader.world.time + NodeConfig().write_timeout;
   leader.quorum();
-  leader.at(client).room = 2 * Driver::kMaxAnswers;
+  leader.at(client).room = 2 * kMaxAnswers;
   leader.driver.writable(leader.env, client);
   leader.driver.time_passed(leader.env);
   leader.quorum();
@@ -423,12 +423,12 @@ TEST_CASE("driver: what waits for its turn, is read up to a bound, and the rest 
     all += "+OK\r\n$-1\r\n";
   }
   leader.asks(client, many);
-  CHECK(leader.driver.most_buffered() <= 2 * Driver::kMaxWaiting);
-  CHECK(leader.at(client).in.size() > many.size() - 2 * Driver::kMaxWaiting);
+  CHECK(leader.driver.most_buffered() <= 2 * ClientIo::kMaxWaiting);
+  CHECK(leader.at(client).in.size() > many.size() - 2 * ClientIo::kMaxWaiting);
   for (int n = 0; n <= 60; ++n) leader.quorum();
   CHECK(leader.at(client).in.empty());
   CHECK(leader.at(client).out == all);
-  CHECK(leader.driver.most_buffered() <= 2 * Driver::kMaxWaiting);
+  CHECK(leader.driver.most_buffered() <= 2 * ClientIo::kMaxWaiting);
 }
 
 TEST_CASE("driver: many reads that came together, leave together and in more than one turn") {
@@ -439,7 +439,7 @@ TEST_CASE("driver: many reads that came together, leave together and in more tha
   const SocketId client = leader.client(11);
   leader.asks(client, reads);
   const auto answered = [&leader, client] { return leader.at(client).out.size() / 5; };  // "$-1"
-  CHECK(answered() == Driver::kMostRounds * Driver::kMaxUnanswered);
+  CHECK(answered() == Driver::kMostRounds * ClientIo::kMaxUnanswered);
   CHECK(leader.at(client).writes == Driver::kMostRounds);
   for (int turn = 0; turn < 2; ++turn) {
     CHECK(leader.driver.next_deadline() <= leader.world.time);
@@ -466,13 +466,13 @@ TEST_CASE("driver: clients give their large buffers back once they are idle") {
     return leader.driver.buffer_memory();
   };
   use(11);  // the followers' buffers grow, too
-  const std::size_t idle = memory_after(Driver::kIdle);
+  const std::size_t idle = memory_after(ClientIo::kIdle);
   for (std::uint64_t id = 12; id < 20; ++id) {
     use(id);
     leader.world.time = leader.world.time + milliseconds(1);
   }
-  CHECK(memory_after(microseconds(Driver::kIdle.us() / 2)) > idle + 16 * value.size());
-  CHECK(memory_after(Driver::kIdle + Driver::kIdle) < idle + value.size());
+  CHECK(memory_after(microseconds(ClientIo::kIdle.us() / 2)) > idle + 16 * value.size());
+  CHECK(memory_after(ClientIo::kIdle + ClientIo::kIdle) < idle + value.size());
 }
 
 TEST_CASE("driver: INFO, tells how the node stands") {

@@ -21,7 +21,7 @@ namespace quorate {
 namespace {
 
 // Descriptors that are not clients': peers, those who have not said who they are, our own files.
-constexpr std::size_t kOtherDescriptors = 2 * kMaxMembers + Driver::kMaxPending + 32;
+constexpr std::size_t kOtherDescriptors = 2 * kMaxMembers + PeerIo::kMaxPending + 32;
 
 void check(const MemberConfig& config) {
   const NodeConfig& node = config.node;

@@ -136,7 +136,7 @@ TEST_CASE("member: peers that come and say nothing, do not keep the real ones ou
   MemberCluster cluster;
   cluster.start_all();
   std::vector<std::unique_ptr<RawClient>> silent;
-  for (std::size_t n = 0; n < Driver::kMaxPending + 20; ++n)
+  for (std::size_t n = 0; n < PeerIo::kMaxPending + 20; ++n)
     silent.push_back(std::make_unique<RawClient>(cluster.peer_port(1)));
   CHECK(silent.front()->ends());  // the oldest gives way
   cluster.stop(3);
