@@ -115,7 +115,7 @@ void Forwards::expire(const NodeState& node, Time now, Effects& out) {
 
 Time Forwards::first_deadline(const NodeState& node) const {
   const UnderWay& first = under_way_[order_.first(std::span<const UnderWay>(under_way_))];
-  return node.rules->wait_deadline(first.began, node.config.write_timeout, node.woken_last);
+  return node.deadline_of(first.began);
 }
 
 void Forwards::lose(const UnderWay& request, Effects& out) {

@@ -14,5 +14,5 @@ core_tests += {'core/protocol': [
   'adoption', 'candidate', 'cluster_number', 'deadlines', 'election', 'facts', 'follower',
   'follower_elected', 'forwards', 'handover', 'identity_guard', 'invariants', 'kv', 'leader',
   'leadership', 'links', 'newer_peer', 'node', 'node_elects', 'once', 'pending_writes', 'quorum',
-  'quorum_wait', 'refused_append', 'replicated_log', 'restore', 'rules', 'sessions',
-  'snapshot_intake', 'snapshot_writer', 'snapshots', 'state_codec', 'state_machine']}
+  'refused_append', 'replicated_log', 'restore', 'rules', 'sessions', 'snapshot_intake',
+  'snapshot_writer', 'snapshots', 'state_codec', 'state_machine', 'write_path']}

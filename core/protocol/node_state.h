@@ -114,6 +114,10 @@ struct NodeState {
     const Duration counted(request.waited.us() - request.uncounted.us());
     return now + Duration(-rules->counts_as_waited(counted).us());
   }
+  // Returns when a request times out whose timeout counts from `began`: began + write_timeout.
+  Time deadline_of(Time began) const {
+    return rules->wait_deadline(began, config.write_timeout, woken_last);
+  }
 
   // Answers a read with what is applied here.
   void read(ClientId client, std::uint64_t sequence, std::string_view key, Effects& out) const {

@@ -22,22 +22,12 @@ void PendingWrites::answer_front(Effects& out) {
   drop_front();
 }
 
-std::optional<QuorumWait> PendingWrites::expire_first(const Rules& rules, Lsn high_water_mark,
-                                                      Time now, Duration timeout, Time woken_last,
-                                                      ClientId timed_out, Effects& out) {
-  if (empty()) return {};
+void PendingWrites::drop_oldest() {
   const std::size_t at = first_to_end();
-  const QuorumWait wait = waits_[at];
-  const Time deadline = rules.wait_deadline(wait.began, timeout, woken_last);
-  if (wait.state(high_water_mark, now, deadline) != WaitState::timed_out &&
-      (wait.client != timed_out || !rules.planted(Bug::times_out_those_behind)))
-    return {};
-  out.reply({wait.client, wait.sequence, rules.answer_at_deadline(), 0, 0, 0});
   if (at == first_)
     drop_front();
   else
     waits_.erase(waits_.begin() + static_cast<std::ptrdiff_t>(at));
-  return wait;
 }
 
 void PendingWrites::give_up(Effects& out) {

@@ -1,4 +1,4 @@
-// Whose write is still without an answer? The waits of a leader, in the order of their LSNs.
+// The writes that a leader has not answered yet, in the order of their LSNs.
 //
 // All have the same timeout, so their deadlines come in the order in which they began. Each wait
 // ends in exactly one answer: at the quorum, at the deadline, or at once when the disk refused the
@@ -14,10 +14,20 @@
 
 #include "core/protocol/begin_order.h"
 #include "core/protocol/effects.h"
-#include "core/protocol/quorum_wait.h"
 #include "core/protocol/rules.h"
 
 namespace quorate {
+
+// The lesson's repl_wait_quorum() as a value. The acks are in the followers' Progress, and the
+// high-water mark says up to where they make a quorum.
+struct QuorumWait {
+  Lsn lsn;
+  Time began;
+  ClientId client;
+  std::uint64_t sequence = 0;              // of the request on its connection
+  bool counts = false;                     // answered with a number, not with OK
+  std::optional<WriteResult> result = {};  // since its record was applied
+};
 
 class PendingWrites {
  public:
@@ -42,23 +52,15 @@ class PendingWrites {
     }
   }
 
-  // Ends the wait whose deadline is first if that has come: tells the client that the fate is
-  // unknown, and returns the wait. `timed_out` is the client whose wait was ended so just before.
-  std::optional<QuorumWait> expire_first(const Rules& rules, Lsn high_water_mark, Time now,
-                                         Duration timeout, Time woken_last, ClientId timed_out,
-                                         Effects& out);
+  // The wait that began first, and so has the first deadline. Both require !empty().
+  QuorumWait& oldest() { return waits_[first_to_end()]; }
+  void drop_oldest();
 
   // Their leader leads no longer: whether they will be committed is open.
   void give_up(Effects& out);
 
   // The disk took nothing behind `last`: those writes have not happened.
   void refuse_after(Lsn last, Effects& out);
-
-  // The first deadline, or never.
-  Time deadline(const Rules& rules, Duration timeout, Time woken_last) const {
-    if (empty()) return Time::never();
-    return rules.wait_deadline(waits_[first_to_end()].began, timeout, woken_last);
-  }
 
  private:
   const QuorumWait& front() const { return waits_[first_]; }

@@ -9,8 +9,6 @@ using namespace quorate;
 
 namespace {
 
-constexpr Duration kTimeout(100);
-
 class Waits {
  public:
   Waits& wait(std::uint64_t lsn, std::int64_t began = 0, bool is_del = false) {
@@ -32,19 +30,17 @@ class Waits {
     CHECK(out.facts.size() == out.replies.size());
     return tell(out);
   }
-  std::string expire(std::uint64_t mark, std::int64_t now) {
-    Effects out;
-    while (pending_.expire_first(sound_rules(), Lsn(mark), Time(now), kTimeout, Time(now),
-                                 ClientId(), out)) {
-    }
-    return tell(out);
+  // Drops the oldest wait, and returns its LSN.
+  std::uint64_t drop_oldest() {
+    const Lsn lsn = pending_.oldest().lsn;
+    pending_.drop_oldest();
+    return lsn.value();
   }
   std::string refuse_after(std::uint64_t last) {
     Effects out;
     pending_.refuse_after(Lsn(last), out);
     return tell(out);
   }
-  std::int64_t deadline() const { return pending_.deadline(sound_rules(), kTimeout, Time()).us(); }
   std::size_t size() const { return pending_.size(); }
   std::size_t places() const { return pending_.places(); }
 
@@ -64,11 +60,9 @@ class Waits {
 
 }  // namespace
 
-TEST_CASE("pending_writes: with none, there is nothing to answer and no deadline") {
+TEST_CASE("pending_writes: with none, there is nothing to answer") {
   Waits waits;
   CHECK(waits.quorum(9) == "");
-  CHECK(waits.expire(0, 999) == "");
-  CHECK(waits.deadline() == Time::never().us());
 }
 
 TEST_CASE("pending_writes: a quorum, answers all that it holds and no more") {
@@ -126,32 +120,12 @@ TEST_CASE("pending_writes: a write that had no effect, is told what became of it
   CHECK(out.facts[0].kind == FactKind::request_refused);
 }
 
-TEST_CASE(
-    "pending_writes: at the deadline, those whose time has come are told so, the first "
-    "first") {
-  Waits waits;
-  waits.wait(1, 0).wait(2, 0).wait(3, 50);
-  CHECK(waits.deadline() == 100);
-  CHECK(waits.expire(0, 99) == "");
-  CHECK(waits.expire(0, 100) == "1:timeout 2:timeout");
-  CHECK(waits.deadline() == 150);
-  CHECK(waits.quorum(3) == "3:ok");
-}
-
 TEST_CASE("pending_writes: each wait, is answered once however it ends") {
   Waits waits;
   waits.wait(1);
-  CHECK(waits.expire(0, 100) == "1:timeout");
+  CHECK(waits.drop_oldest() == 1);
   CHECK(waits.quorum(1) == "");
   CHECK(waits.refuse_after(0) == "");
-}
-
-TEST_CASE("pending_writes: a wait whose quorum has come, doesn't time out any more") {
-  Waits waits;
-  waits.wait(1).wait(2);
-  CHECK(waits.expire(1, 100) == "");
-  CHECK(waits.quorum(1) == "1:ok");
-  CHECK(waits.expire(1, 100) == "2:timeout");
 }
 
 TEST_CASE(
@@ -170,8 +144,8 @@ TEST_CASE("pending_writes: all refused, it is as new") {
   Waits waits;
   waits.wait(1).wait(2).quorum(1);
   CHECK(waits.refuse_after(1) == "2:disk_full");
-  CHECK(waits.deadline() == Time::never().us());
-  CHECK(waits.wait(2, 7).deadline() == 107);
+  CHECK(waits.size() == 0);
+  CHECK(waits.wait(2, 7).drop_oldest() == 2);
 }
 
 TEST_CASE("pending_writes: many waits that come and go, leave nothing behind") {
@@ -184,16 +158,14 @@ TEST_CASE("pending_writes: many waits that come and go, leave nothing behind") {
   }
 }
 
-TEST_CASE("pending_writes: one that waited for its turn, ends at its own deadline and not later") {
+TEST_CASE("pending_writes: the oldest wait may be one that has waited for its turn") {
   Waits waits;
   waits.wait(1, 50).wait(2, 20).wait(3, 60).wait(4, 30);
-  CHECK(waits.deadline() == 120);
-  CHECK(waits.expire(0, 119) == "");
-  CHECK(waits.expire(0, 130) == "2:timeout 4:timeout");
-  CHECK(waits.deadline() == 150);
-  CHECK(waits.wait(5, 40).expire(0, 149) == "5:timeout");
+  CHECK(waits.drop_oldest() == 2);
+  CHECK(waits.drop_oldest() == 4);
+  CHECK(waits.wait(5, 40).drop_oldest() == 5);
   CHECK(waits.quorum(3) == "1:ok 3:ok");
-  CHECK(waits.deadline() == Time::never().us());
+  CHECK(waits.size() == 0);
 }
 
 TEST_CASE("pending_writes: out of turn, a refusal and a quorum still go by their LSNs") {
@@ -201,8 +173,6 @@ TEST_CASE("pending_writes: out of turn, a refusal and a quorum still go by their
   waits.wait(1, 50).wait(2, 20).wait_del(3);
   CHECK(waits.quorum(1) == "1:ok");
   CHECK(waits.refuse_after(2) == "3:disk_full");
-  CHECK(waits.deadline() == 120);
-  CHECK(waits.expire(2, 120) == "");  // its quorum has come
   CHECK(waits.quorum(2) == "2:ok");
 }
 

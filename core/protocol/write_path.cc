@@ -253,26 +253,27 @@ void WritePath::apply_backlog(NodeState& node, Effects& out) {
 
 // ---- 5. time out
 
+// The deadline is a fixed instant: time already spent is never granted again, whoever wakes the
+// waiter and why (capnproto #580, ClickHouse #109602). A quorum that has come by then still counts.
 // The record stays in the log: a follower may have it, and it may be committed later.
 void WritePath::expire(NodeState& node, Time now, Effects& out) {
-  ClientId timed_out;
-  while (const auto wait =
-             pending_.expire_first(*node.rules, node.high_water_mark, now,
-                                   node.config.write_timeout, node.woken_last, timed_out, out)) {
-    QUORATE_INVARIANT(node, wait->lsn > node.high_water_mark,
-                      "a committed write does not time out");
-    timed_out = wait->client;
-    out.note(FactKind::wait_timed_out, NodeId(), wait->lsn,
-             static_cast<std::uint64_t>(acks_for(node, wait->lsn)),
+  while (!pending_.empty()) {
+    const QuorumWait wait = pending_.oldest();
+    if (wait.lsn <= node.high_water_mark || now < node.deadline_of(wait.began)) return;
+    pending_.drop_oldest();
+    out.reply({wait.client, wait.sequence, node.rules->answer_at_deadline(), 0, 0, 0});
+    out.note(FactKind::wait_timed_out, NodeId(), wait.lsn,
+             static_cast<std::uint64_t>(acks_for(node, wait.lsn)),
              static_cast<std::uint64_t>(acks_needed(node)));
     if (node.planted(Bug::forgets_after_timeout))
-      wrongly::forget_record(node, wait->lsn, followers_);
+      wrongly::forget_record(node, wait.lsn, followers_);
+    if (node.planted(Bug::times_out_those_behind)) wrongly::pass_deadline_on(wait, pending_);
   }
 }
 
 Time WritePath::end_turn(const NodeState& node, Effects& out) {
   pending_.answer(*node.rules, node.high_water_mark, {}, out);
-  return pending_.deadline(*node.rules, node.config.write_timeout, node.woken_last);
+  return pending_.empty() ? Time::never() : node.deadline_of(pending_.oldest().began);
 }
 
 // ---- full disks

@@ -10,6 +10,11 @@ void forget_record(NodeState& node, Lsn lsn, std::span<Progress> followers) {
   for (Progress& follower : followers) follower.next = std::min(follower.next, lsn);
 }
 
+void pass_deadline_on(const QuorumWait& ended, PendingWrites& pending) {
+  if (!pending.empty() && pending.oldest().client == ended.client)
+    pending.oldest().began = ended.began;
+}
+
 void cut_to_mark(NodeState& node, Effects& out) {
   if (node.log.last() > node.high_water_mark) node.cut(node.high_water_mark, out);
 }

@@ -4,6 +4,7 @@
 #include <span>
 
 #include "core/protocol/node_state.h"
+#include "core/protocol/pending_writes.h"
 #include "core/protocol/progress.h"
 
 namespace quorate::wrongly {
@@ -11,6 +12,8 @@ namespace quorate::wrongly {
 // Removes the record `lsn` from the leader's log, with all after it.
 [[gnu::cold, gnu::noinline]] void forget_record(NodeState& node, Lsn lsn,
                                                 std::span<Progress> followers);
+// Gives the next wait the deadline of one that has timed out, if both are of one client.
+[[gnu::cold, gnu::noinline]] void pass_deadline_on(const QuorumWait& ended, PendingWrites& pending);
 // Removes the records after the high-water mark.
 [[gnu::cold, gnu::noinline]] void cut_to_mark(NodeState& node, Effects& out);
 [[gnu::cold, gnu::noinline]] void apply_again(NodeState& node, const RecordView& record,
