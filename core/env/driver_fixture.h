@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "core/env/driver.h"
+#include "core/protocol/rules_fixture.h"
 #include "core/wire/frame.h"
 
 namespace quorate {
@@ -78,7 +79,7 @@ inline Start without_doubt(const NodeConfig& config) { return {config, SyncMark:
 struct DriverStage {
   explicit DriverStage(const NodeConfig& config, std::vector<std::string> addresses = {},
                        Roster roster = {})
-      : driver(without_doubt(config), sound_rules(), std::move(addresses), std::move(roster)) {}
+      : driver(without_doubt(config), unasking_rules(), std::move(addresses), std::move(roster)) {}
 
   void hears(SocketId socket, const Message& message, ByteSpan records = {}) {
     Bytes frame;

@@ -41,7 +41,6 @@ Start plan_start(NodeConfig config, const FoundFolder& found, std::uint64_t rand
   // If the folder had an origin, the log of that origin is gone.
   if (config.is_leader() && found.log_bytes.is_none())
     config.cluster = with_new_origin(config.cluster, random);
-  config.asks_followers = true;
   if (config.identity_seed == 0) config.identity_seed = random;
   if (config.election_seed == 0) config.election_seed = mix(random);
   return {config, mark_at_start(config, found)};

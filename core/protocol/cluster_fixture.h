@@ -24,12 +24,18 @@ class Cluster {
   using Tweak = std::function<void(NodeConfig&)>;
 
   explicit Cluster(
-      int followers, const Tweak& tweak = [](NodeConfig&) {}) {
+      int followers, const Tweak& tweak = [](NodeConfig&) {}, const Rules& rules = sound_rules()) {
     for (std::uint32_t id = 1; id <= static_cast<std::uint32_t>(followers) + 1; ++id) {
       NodeConfig config = config_of(id, followers);
       tweak(config);
-      stages_.emplace_back(config);
+      stages_.emplace_back(config, rules);
     }
+  }
+
+  // Its leader does not get a tail back that it has lost in a crash, so the followers must cut it.
+  static Cluster unasking(
+      int followers, const Tweak& tweak = [](NodeConfig&) {}) {
+    return Cluster(followers, tweak, unasking_rules());
   }
 
   Stage& node(std::uint32_t id) { return stages_[id - 1]; }

@@ -42,9 +42,6 @@ struct NodeConfig {
   Duration redial_most = milliseconds(500);
   Duration no_space_pause =
       milliseconds(50);  // before shipping again to a follower with a full disk
-  // Whether a fixed leader asks Q followers for their logs even without a loss, since its whole
-  // folder may be an older copy. plan_start() sets it for every process.
-  bool asks_followers = false;
 
   // A frame carries so much, or one record that is larger; one of a snapshot no more than that. At
   // least 1, at most kMaxValue (record_format.h).

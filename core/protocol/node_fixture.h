@@ -22,6 +22,7 @@
 #include "core/protocol/fixture_words.h"
 #include "core/protocol/founding.h"
 #include "core/protocol/node.h"
+#include "core/protocol/rules_fixture.h"
 
 namespace quorate {
 
@@ -37,7 +38,7 @@ inline NodeConfig config_of(std::uint32_t id, int followers) {
 
 class Stage {
  public:
-  explicit Stage(const NodeConfig& config, const Rules& rules = sound_rules())
+  explicit Stage(const NodeConfig& config, const Rules& rules = unasking_rules())
       : config_(config), rules_(&rules) {}
 
   // ---- its life

@@ -286,7 +286,7 @@ TEST_CASE("node: acks of a follower, count though its connection is over") {
 TEST_CASE(
     "node: a tail that the leader lost, is cut from the follower that holds it, state and "
     "all") {
-  Cluster c(2);
+  Cluster c = Cluster::unasking(2);
   c.start().write("x=1");
   lose_tail(c, 2, "x=2");
   CHECK(c.states() == "- | x=2 | x=1");
@@ -298,7 +298,7 @@ TEST_CASE(
 }
 
 TEST_CASE("node: a lost tail and a new record at its LSN, the new one stays (KIP-101)") {
-  Cluster c(2);
+  Cluster c = Cluster::unasking(2);
   c.start().write("x=1");
   lose_tail(c, 2, "x=lost");
   c.keep_away(2).start(1).let_back(3).write("x=new");
@@ -311,7 +311,7 @@ TEST_CASE("node: a lost tail and a new record at its LSN, the new one stays (KIP
 TEST_CASE(
     "node: two leader starts with a lost tail each, both followers agree in the end "
     "(KIP-279)") {
-  Cluster c(2);
+  Cluster c = Cluster::unasking(2);
   c.start().write("x=1");
   lose_tail(c, 2, "x=lost1");
   c.keep_away(2).start(1);
@@ -327,7 +327,7 @@ TEST_CASE(
 }
 
 TEST_CASE("node: different lost tails on both followers, are both cut though they are longer") {
-  Cluster c(2);
+  Cluster c = Cluster::unasking(2);
   c.start().write("x=1");
   lose_tail(c, 2, "x=lost1");
   // The leader serves once both have agreed; follower 2's tail is cut on the way, and 3 gets one.
@@ -431,7 +431,7 @@ TEST_CASE(
 TEST_CASE(
     "node: a full disk when a tail is to be cut, acknowledges nothing of the new "
     "generation") {
-  Cluster c(1);
+  Cluster c = Cluster::unasking(1);
   c.start().write("x=1").hold_sync(1).write("x=lost").crash(1).hold_sync(1, false);
   c.node(2).disk_is_full = false;
   c.hold_sync(2).hold_wire(2).start(1);

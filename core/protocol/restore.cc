@@ -9,8 +9,7 @@
 namespace quorate {
 
 bool Restore::is_needed(const NodeState& node) {
-  return node.doubt.lasts() ||
-         (node.config.asks_followers && node.rules->asks_followers() && node.config.members > 1);
+  return node.doubt.lasts() || (node.rules->asks_followers() && node.config.members > 1);
 }
 
 bool Restore::has_heard_enough(const NodeState& node, const std::vector<Progress>& followers,

@@ -82,7 +82,7 @@ TEST_CASE("restore: all given back but not yet durable, the node says still that
 TEST_CASE(
     "restore: the leader lost in a crash what a restoring follower waits for, all come to "
     "rest") {
-  Cluster c(2, one_by_one);
+  Cluster c = Cluster::unasking(2, one_by_one);
   c.start();
   for (const char* words : {"a=1", "b=2", "c=3"}) c.write(words);
   c.hold_sync(1).write("d=4").kill(3).damage(3, 2);

@@ -178,7 +178,8 @@ class Rules {
 
   // The log may have lost records that were synced: does the node act on that? Yes (doubt.h).
   virtual Loss assumed_loss(const Loss& found, Lsn /*last*/) const { return found; }
-  // Does a fixed leader without a loss ask its followers for their logs? Yes (NodeConfig).
+  // Does a fixed leader without a loss ask its followers for their logs? Yes: its whole folder may
+  // be an older copy.
   virtual bool asks_followers() const { return true; }
   // For how many followers does a fixed leader in doubt wait? For a member of every quorum, and for
   // as many more as can be in a corrupted minority with it, since they may not know of their loss.
