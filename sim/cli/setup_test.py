@@ -13,7 +13,7 @@ from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[2]
 REAL_TOOLS = "bash chmod dirname env grep mkdir rm sed".split()
-# It installs a compiler that only knows its version, and names its own folder as conda-forge's does.
+# It installs a compiler that only knows its version, and that names its own folder in `specs`.
 MICROMAMBA = """while [ "$1" != --prefix ]; do shift; done
 mkdir -p "$2/bin" "$2/lib/gcc/linux/16"
 echo "-rpath $2/lib" >"$2/lib/gcc/linux/16/specs"
