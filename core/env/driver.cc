@@ -110,7 +110,7 @@ void Driver::writable(Env& env, SocketId socket) {
     return halt(env);
   }
   if (!state_.node) return start_node(env);
-  state_.tell(Synced{disk_.durable()});
+  state_.tell(Synced{disk_.durable(), sync_mark().loss == state_.node->doubt().loss()});
   end_turn(env);
 }
 

@@ -140,8 +140,7 @@ std::string info_text(const Node& node) {
   } else {
     line("quorum_rule", to_text(config.quorum));
   }
-  const bool is_recovering = node.doubt().lasts() || node.hello().restoring;
-  number("loading", (node.leads() && !node.is_serving()) || is_recovering ? 1 : 0);
+  number("loading", node.is_loading() ? 1 : 0);
   number("generation", log.generation().value());
   number("last_lsn", log.last().value());
   number("durable_lsn", log.durable().value());

@@ -13,7 +13,8 @@ namespace {
 SyncMark mark_at_start(const NodeConfig& config, const FoundFolder& found) {
   SyncMark mark = found.mark.value_or(SyncMark::none(found.log_bytes));
   const auto lose = [&mark](TailLoss records) {
-    mark.loss = {std::max(mark.loss.records, records), true};
+    if (records > mark.loss.records) mark.loss = {records};
+    mark.loss.promises = true;
   };
   // A log without `member` and `durable` is one that the operator has vouched for.
   if (!found.mark && found.cluster && found.keeps_mark) lose(TailLoss::unknown);
@@ -22,9 +23,8 @@ SyncMark mark_at_start(const NodeConfig& config, const FoundFolder& found) {
     // A fixed leader must not trust its new origin after a crash during its restore.
     if (!found.cluster || config.is_leader()) lose(TailLoss::unknown);
   }
-  // A lone node has nobody to ask. A fixed leader allows for its followers' unknown losses.
-  const bool can_ask = config.members > 1 && (config.elects() || config.is_leader());
-  if (mark.loss.records == TailLoss::unknown && !can_ask) mark.loss = {};
+  // A lone node has nobody to ask.
+  if (mark.loss.records == TailLoss::unknown && config.members == 1) mark.loss = {};
   return mark;
 }
 

@@ -39,13 +39,23 @@ TEST_CASE("start: an empty folder may be a lost disk, also after a crash at the 
   CHECK(loss_of({ByteCount(), SyncMark(), first.config.cluster}, elected) == Loss());
 }
 
-TEST_CASE("start: a fixed leader with an empty log is in doubt, but not its follower") {
+TEST_CASE("start: a follower of a fixed leader keeps its loss, and what it has learnt of it") {
+  NodeConfig follower;
+  follower.id = NodeId(2);
+  CHECK(loss_of({}, follower) == kUnknown);
+  CHECK(loss_of({.log_bytes = kSize, .cluster = 1}, follower) == kUnknown);
+  const SyncMark behind{.loss = {TailLoss::unknown, true, true}};
+  CHECK(loss_of({kSize, behind, 1}, follower) == behind.loss);
+  CHECK(loss_of({.mark = behind}, follower) == behind.loss);
+  CHECK(loss_of({.mark = behind, .rejoins = true}, follower) == Loss{TailLoss::certain, true});
+}
+
+TEST_CASE("start: a fixed leader with an empty log is in doubt, unless it is alone") {
   const FoundFolder found{ByteCount(), SyncMark(), plan_start({}, {}, 1).config.cluster};
   CHECK(loss_of(found) == kUnknown);
-  NodeConfig other;
-  SUBCASE("a follower") { other.id = NodeId(2); }
-  SUBCASE("a lone node") { other.members = 1; }
-  CHECK(loss_of({}, other) == Loss());
+  NodeConfig alone;
+  alone.members = 1;
+  CHECK(loss_of({}, alone) == Loss());
 }
 
 TEST_CASE("start: --rejoin matters only without a log") {

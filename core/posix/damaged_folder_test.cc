@@ -39,6 +39,24 @@ class Cluster : public MemberCluster {
   }
   bool refuses_reads() { return RawClient(port(1)).ask({"GET", "9"}).starts_with('-'); }
   std::string folder(std::uint32_t n) const { return config(n).folder; }
+  void replace_disk(std::uint32_t n) {
+    stop(n);
+    fs::remove_all(folder(n));
+    fs::create_directory(folder(n));
+    start(n);
+  }
+  bool is_ready(std::uint32_t n) const {
+    RawClient client(port(n));
+    client.say("INFO\r\nQUIT\r\n");
+    const std::string info = client.hear(SIZE_MAX);
+    REQUIRE(info.contains("loading:"));
+    return info.contains("loading:0");
+  }
+  bool gets_ready(std::uint32_t n) const {
+    for (const Time until = from_now(kPatience); from_now({}) < until;)
+      if (is_ready(n)) return true;
+    return false;
+  }
 
   // Damages the folder of member 1, in one way for each subcase.
   void damage() {
@@ -98,6 +116,38 @@ TEST_CASE("damaged folder: two empty folders wait for the member that has the da
   CHECK(cluster.refuses_reads());
   cluster.start(3);
   cluster.check_keys();
+}
+
+TEST_CASE("damaged folder: a follower that may lack its records is loading, until it has them") {
+  Cluster cluster(Profile::ack_quorum);
+  cluster.write_keys();
+  for (const std::uint32_t n : {1U, 3U}) cluster.stop(n);
+  SUBCASE("an empty folder") { cluster.replace_disk(3); }
+  SUBCASE("a corrupted mark and log") {
+    std::fstream(cluster.folder(3) + "/durable").seekp(2) << '!';
+    std::fstream(cluster.log(3)).seekp(200) << '!';
+    cluster.start(3);
+  }
+  CHECK_FALSE(cluster.is_ready(3));
+  cluster.start(1);
+  REQUIRE(cluster.gets_ready(3));
+  CHECK(cluster.decides(3, FactKind::fell_behind, NodeId(1), Lsn(kKeys + 1)));
+  CHECK(fs::file_size(cluster.log(3)) > kKeys * record_format::kFixed);
+}
+
+TEST_CASE("damaged folder: each disk in turn is replaced as soon as INFO allows it") {
+  for (const Profile profile : {Profile::ack_quorum, Profile::replicated_log}) {
+    Cluster cluster(profile);
+    RawClient client(cluster.port(1));
+    for (int n = 0; n < 20; ++n)  // A copy then takes longer than a restart.
+      REQUIRE(client.ask_until_served({"SET", "long", std::string(200'000, 'v')}) == "+OK");
+    cluster.write_keys();
+    for (const std::uint32_t n : {3U, 2U, 1U}) {
+      cluster.replace_disk(n);
+      REQUIRE(cluster.gets_ready(n));
+    }
+    cluster.check_keys();
+  }
 }
 
 TEST_CASE("damaged folder: a fixed leader serves nothing until it has its log back") {

@@ -39,7 +39,7 @@ MarkBytes encode_mark(const SyncMark& mark) {
   store_le(at, mark.offset.value() | static_cast<std::uint64_t>(mark.loss.records) << kLossAt);
   store_le(at + kPromisedGeneration, mark.generation.value());
   store_le(at + kPromisedVote, mark.vote.value());
-  store_le(at + kLostPromises, std::uint32_t{mark.loss.promises});
+  store_le(at + kLostPromises, std::uint32_t{mark.loss.promises && !mark.loss.is_behind});
   store_le(at + kLogStart, mark.start.value());
   store_le(at + kSearchBelow, mark.search_below.value());
   store_le(at + kCoveredBelow, mark.covered_below.value());
@@ -52,8 +52,12 @@ MarkBytes encode_mark(const SyncMark& mark) {
 SyncMark decode_mark(const MarkBytes& bytes) {
   const Byte* const at = bytes.data();
   const auto head = load_le<std::uint64_t>(at);
+  Loss loss{static_cast<TailLoss>(head >> kLossAt),
+            load_le<std::uint32_t>(at + kLostPromises) != 0};
+  // An unknown loss always includes the promises, so their flag is free to tell something else.
+  if (loss.records == TailLoss::unknown) loss = {loss.records, true, !loss.promises};
   return {ByteCount(head & ((std::uint64_t{1} << kLossAt) - 1)),
-          {static_cast<TailLoss>(head >> kLossAt), load_le<std::uint32_t>(at + kLostPromises) != 0},
+          loss,
           Generation(load_le<std::uint64_t>(at + kPromisedGeneration)),
           NodeId(load_le<std::uint32_t>(at + kPromisedVote)),
           ByteCount(load_le<std::uint64_t>(at + kLogStart)),

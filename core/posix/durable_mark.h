@@ -4,6 +4,7 @@
 //   head    := offset:8 crc32:4               (the top two bits of `offset` are the TailLoss)
 //   rest    := generation:8 vote:4 lost_promises:4 start:8 search_below:8 covered_below:8 crc32:4
 //
+// With an unknown loss the promises are always lost, and lost_promises = 0 means Loss::is_behind.
 // Each CRC covers all bytes before it, with zeros for the head's CRC. The file lies within one
 // sector, and is overwritten in place, so a power loss leaves the old mark or the new one.
 //

@@ -63,6 +63,17 @@ TEST_CASE("durable_mark: zeros in what was synced are a loss, and what follows t
   CHECK(after == before);
 }
 
+TEST_CASE("durable_mark: each loss is read as it was stored") {
+  const TempFolder folder;
+  for (const Loss& loss :
+       {Loss(), Loss{TailLoss::unknown, true}, Loss{TailLoss::unknown, true, true},
+        Loss{TailLoss::certain, false}, Loss{TailLoss::certain, true}}) {
+    const SyncMark mark{ByteCount(900), loss};
+    REQUIRE(DurableMark(folder.path()).store(mark) == 0);
+    CHECK(DurableMark(folder.path()).read(mark.offset).trusted() == mark);
+  }
+}
+
 TEST_CASE("durable_mark: any changed bit is an unknown loss, and keeps a known one") {
   const TempFolder folder;
   const SyncMark mark{ByteCount(900), {TailLoss::certain, false},

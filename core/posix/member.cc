@@ -226,17 +226,22 @@ std::string Member::notice_of(const Fact& fact) const {
     return "the file " + file("durable") + " is corrupted or missing, and is written again";
   const bool is_lost =
       fact.kind == FactKind::doubt_begun && static_cast<TailLoss>(fact.a) == TailLoss::certain;
-  if (!is_lost && (fact.kind != FactKind::doubt_lasts || fact.b == 1)) return {};
+  const auto wait = static_cast<Wait>(fact.b);
+  const bool is_stuck =
+      fact.kind == FactKind::doubt_lasts && (wait == Wait::repair || wait == Wait::rescue);
+  if (!is_lost && !is_stuck) return {};
   const bool may_be_new = driver_.node()->doubt().is_certain() && !has_seen_data_ &&
                           driver_.node()->log().generation().is_none();
   const char* const if_new =
       may_be_new ? ". To begin a new cluster instead, if no member has data, stop all members, "
                    "move their folders away, and start them without --rejoin"
                  : "";
-  return "the log " + file("log") +
-         " may lack confirmed writes. Start all other members to repair it. If their data is lost, "
-         "too, see \"Repairing a member\" in the manual's store/cluster.md" +
-         if_new;
+  const char* const remedy =
+      is_stuck && fact.a == 0
+          ? "All members are there. If too few have whole logs, only a rescue helps:"
+          : "Start all other members to repair it. If their data is lost, too,";
+  return "the log " + file("log") + " may lack confirmed writes. " + remedy +
+         " see \"Repairing a member\" in the manual's store/cluster.md" + if_new;
 }
 
 std::string Member::why_halted() const {

@@ -58,6 +58,9 @@ enum class Bug : std::uint8_t {
   trusts_promised_generation,           // The mark's generation says nothing about the log.
   first_start_times_out,                // The absent member may have the only copy of the data.
   backs_leader_with_lost_tail,          // The node may have forgotten its vote for a successor.
+  ready_while_empty,                    // An operator would go on to replace the next disk.
+  fragment_passes_for_whole,            // A leader with a new disk would adopt that fragment.
+  copies_before_its_mark,               // A kill would leave a fragment that nothing marks as one.
   cuts_to_its_mark_at_start,            // Later records may be committed; the next leader decides.
   trusts_page_cache,                    // After a kill, the log's tail may be in memory only.
   keeps_torn_tail,                      // A torn tail is cut before anything is appended.

@@ -1,26 +1,32 @@
 #include "core/protocol/doubt.h"
 
-#include "core/protocol/links.h"
-
 namespace quorate {
 
 Doubt::Doubt(const NodeConfig& config, const Loss& loss, bool has_records)
     : loss_(loss),
       elects_(config.elects()),
-      has_seen_records_(has_records),
-      has_seen_generation_(has_records),
+      has_seen_records_(has_records || loss.is_behind),
+      has_seen_generation_(has_seen_records_),
       peer_silence_(config.peer_silence) {
-  if (!lasts() || !(elects_ ? loss.promises : config.is_leader())) return;
   for (std::uint32_t n = 1; n <= config.members; ++n)
-    if (NodeId(n) != config.id) unheard_ |= Links::bit(NodeId(n));
+    if (NodeId(n) != config.id) peers_ |= Links::bit(NodeId(n));
+  if (lasts() && (elects_ ? loss.promises : config.is_leader())) unheard_ = peers_;
 }
 
-Fact Doubt::wait() const {
-  return {FactKind::doubt_lasts, NodeId(), Lsn(), unheard_, may_be_first_start() ? 1U : 0U};
+Fact Doubt::wait(const Links& links, NodeId leader) const {
+  const auto fact = [](std::uint32_t awaited, Wait why) {
+    return Fact{FactKind::doubt_lasts, NodeId(), Lsn(), awaited, static_cast<std::uint64_t>(why)};
+  };
+  if (const std::uint32_t source = leader.is_none() ? 0 : Links::bit(leader) & peers_;
+      source != 0 && !awaits_hellos())
+    return fact(source, is_certain() ? Wait::repair : Wait::catch_up);
+  return fact(awaits_hellos() ? unheard_ : peers_ & ~links.connected_peers(),
+              may_be_first_start() ? Wait::first_start : Wait::repair);
 }
 
 void Doubt::start(Time now, Lsn last, Deadlines& deadlines, Effects& out) const {
-  out.note(FactKind::doubt_begun, NodeId(), last, static_cast<std::uint64_t>(loss_.records));
+  out.note(FactKind::doubt_begun, NodeId(), last, static_cast<std::uint64_t>(loss_.records),
+           loss_.is_behind ? 1 : 0);
   remind_later(now, deadlines);
 }
 
@@ -39,9 +45,10 @@ void Doubt::remind_later(Time now, Deadlines& deadlines) const {
   deadlines.set(DeadlineName::doubt, now + (unheard_ != 0 ? peer_silence_ : kUsualRepair));
 }
 
-void Doubt::remind(Deadlines& deadlines, Effects& out) const {
-  deadlines.clear(DeadlineName::doubt);
-  out.facts.push_back(wait());
+void Doubt::fall_behind(NodeId leader, Lsn last, Effects& out) {
+  if (loss_.lacks_records()) return;
+  loss_.is_behind = awaits_mark_ = has_seen_records_ = has_seen_generation_ = true;
+  out.note(FactKind::fell_behind, leader, last);
 }
 
 void Doubt::end(DoubtEnd why, Deadlines& deadlines, Effects& out) {
@@ -50,6 +57,7 @@ void Doubt::end(DoubtEnd why, Deadlines& deadlines, Effects& out) {
            static_cast<std::uint64_t>(loss_.records));
   deadlines.clear(DeadlineName::doubt);
   *this = {};
+  awaits_mark_ = true;
 }
 
 }  // namespace quorate

@@ -57,6 +57,7 @@ struct PeerSaid {
 // All of the file up to there is durable.
 struct Synced {
   ByteCount up_to;
+  bool has_loss = true;  // The mark of this sync has the Loss that the node has now.
 };
 struct SyncFailed {};
 // The disk is full: the file ends there, and what the log had beyond is not in it. The node takes

@@ -1,6 +1,6 @@
 #include "core/protocol/election.h"
 
-#include <tuple>
+#include <utility>
 
 #include "core/base/mix.h"
 
@@ -32,10 +32,9 @@ bool Voter::asked(NodeState& node, Time now, NodeId candidate, const VoteRequest
     out.note(FactKind::vote_refused, candidate, request.last_lsn, request.proposed.value(),
              static_cast<std::uint64_t>(*refusal));
     // What is left of a corrupted log may be the only copy of committed records.
-    const bool has_more = std::tuple(request.last_generation, request.last_lsn) <
-                          std::tuple(wal.generation_at(durable), durable);
+    const bool has_more = std::pair(request.last_generation, request.last_lsn) < node.rank();
     const Ballot ballot =
-        node.doubt.is_certain() && !has_more ? Ballot::abstained : Ballot::refused;
+        node.doubt.loss().lacks_records() && !has_more ? Ballot::abstained : Ballot::refused;
     node.send(candidate, Vote::of(ballot, request.proposed, request.is_pre), now, out);
     return false;
   }

@@ -121,19 +121,23 @@ std::string foreign_text(const Fact& fact) {
          "away, and start the member with --rejoin";
 }
 
-std::string doubt_text(TailLoss loss, Lsn last) {
+std::string doubt_text(TailLoss loss, bool is_behind, Lsn last) {
+  if (is_behind) return "is still catching up: its leader had more records";
   const std::string log = last.is_none() ? "its log" : "its log after " + lsn_text(last);
   if (loss == TailLoss::certain) return "has lost " + log + ": recovers it from the other members";
   if (last.is_none()) return "has no records: asks the other members whether they have any";
   return "asks the other members whether it has lost records after " + lsn_text(last);
 }
 
-std::string lasting_doubt_text(std::uint64_t unheard, bool may_be_new, Profile profile) {
+std::string lasting_doubt_text(std::uint64_t awaited, Wait wait, Profile profile) {
+  if (wait == Wait::rescue)
+    return "can't recover its log: all members are there, but too few have whole logs";
   std::string names;
   for (std::uint32_t n = 1; n <= kMaxMembers; ++n)
-    if ((unheard & Links::bit(NodeId(n))) != 0)
+    if ((awaited & Links::bit(NodeId(n))) != 0)
       names += (names.empty() ? "" : " and ") + node_name(NodeId(n), profile);
-  if (may_be_new && !names.empty())
+  if (wait == Wait::catch_up) return "is catching up: waits for " + names;
+  if (wait == Wait::first_start && !names.empty())
     return "waits for " + names + ": " +
            (profile == Profile::replicated_log ? "a new cluster needs all its members"
                                                : "a first start needs more followers");
@@ -275,8 +279,11 @@ std::string narrate(const Fact& fact, Profile profile) {
     case FactKind::disk_refused: return "the disk is full: could not write " + lsn;
     case FactKind::sync_failed:
       return "a sync FAILED: the data on disk can no longer be trusted, stops";
-    case FactKind::doubt_begun: return doubt_text(static_cast<TailLoss>(fact.a), fact.lsn);
-    case FactKind::doubt_lasts: return lasting_doubt_text(fact.a, fact.b == 1, profile);
+    case FactKind::doubt_begun:
+      return doubt_text(static_cast<TailLoss>(fact.a), fact.b == 1, fact.lsn);
+    case FactKind::fell_behind: return "is catching up: " + peer + " has records up to " + lsn;
+    case FactKind::doubt_lasts:
+      return lasting_doubt_text(fact.a, static_cast<Wait>(fact.b), profile);
     case FactKind::doubt_ended:
       return doubt_end_text(static_cast<DoubtEnd>(fact.a), static_cast<TailLoss>(fact.b));
     // ---- the election and the leader

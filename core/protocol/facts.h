@@ -75,15 +75,15 @@ enum class FactKind : std::uint8_t {
   misplaced,           // peer: who it says it is, a: whom we dialed (0: nobody), b: who we are
   leader_stalled,      // peer, lsn: the high-water mark
   unknown_format,      // peer, lsn: of a snapshot, a: Unknown, b: the offset of an own record
-  doubt_begun,         // lsn: last, a: TailLoss
-  doubt_lasts,         // a: the peers that have not said hello, a bit each as in Links;
-                       // b: 1 if this may be the first start
+  doubt_begun,         // lsn: last, a: TailLoss, b: 1 if it is catching up
+  doubt_lasts,         // a: the peers that it awaits, a bit each as in Links, b: Wait
   doubt_ended,         // a: DoubtEnd, b: TailLoss
   identity_settled,    // a: ClusterIdentity
   place_taken,         // peer: who it says it is; that member is connected already
   commit_disputed,     // peer, lsn: a committed record that it would replace
   other_addresses,     // peer: who it says it is; its roster differs (env/roster.h)
   covered_break,       // lsn: of the snapshot that covers it, a: its offset
+  fell_behind,         // peer: the leader, lsn: a record of the leader that it lacks
   kind_count,          // not a fact: how many there are
 };
 
@@ -109,6 +109,14 @@ enum class StepDown : std::uint8_t {
   disk_full,         // there is no room for the first entry of its generation
   handed_over,       // its disk is full, and a majority has room
   failed_founding,   // a peer has settled on another identity than the one in its log
+};
+
+// What a node in doubt waits for.
+enum class Wait : std::uint8_t {
+  repair,       // members with whole logs
+  first_start,  // the same, and it has seen no record
+  catch_up,     // its leader's records, although it may have lost none
+  rescue,       // the operator: all members are there, and too few have whole logs
 };
 
 enum class DoubtEnd : std::uint8_t {

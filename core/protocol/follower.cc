@@ -20,12 +20,12 @@ bool is_from_serving_leader(const NodeState& node, const Ship& ship) {
 }  // namespace
 
 Hello Follower::hello(const NodeState& node) {
-  const Lsn durable = node.log.durable();
+  const auto [generation, durable] = node.rank();
   const bool is_restoring = node.is_restoring();
   // A fixed leader takes the origin of an empty, intact log as a hint (origin_search.h).
   const bool may_hint = !node.config.elects() && !node.config.is_leader() && !is_restoring;
-  return {may_hint ? node.config.cluster : node.binding_cluster(), durable,
-          node.log.wal().generation_at(durable), is_restoring};
+  return {may_hint ? node.config.cluster : node.binding_cluster(), durable, generation,
+          is_restoring};
 }
 
 void Follower::connected(NodeState& node, Time now, const PeerConnected& event, Effects& out) {
@@ -38,8 +38,23 @@ void Follower::connected(NodeState& node, Time now, const PeerConnected& event, 
   acked_ = Lsn();
   ack_owed_ = false;
   awaits_reship_ = false;
-  if (!event.hello.restoring && !in_generation(node, event.peer, event.generation, out))
-    out.hang_up(event.peer);
+  if (event.hello.restoring || node.must_store_mark()) return;
+  if (!in_generation(node, event.peer, event.generation, out)) out.hang_up(event.peer);
+}
+
+// It has let the leader's hello or its ships pass, and asks for them again.
+void Follower::mark_stored(NodeState& node, Time now, Effects& out) {
+  if (leader_.is_none()) return;
+  if (!node.config.elects()) return out.hang_up(leader_);
+  awaits_reship_ = true;
+  send_ack(node, now, leader_, node.log.last(), AckStatus::mismatch, out);
+}
+
+bool Follower::may_take(NodeState& node, NodeId leader, Lsn committed, Effects& out) {
+  const Lsn needed = std::min(committed, leader_last_.value_or(committed));
+  if (node.config.elects() && needed > node.log.last()) node.fall_behind(leader, needed, out);
+  if (node.is_restoring()) wants_to_stand_ = false;  // It may have been waiting for room.
+  return !node.must_store_mark();
 }
 
 void Follower::gone(NodeId peer) {
@@ -94,12 +109,10 @@ void Follower::other_message(NodeState& node, Time now, const PeerSaid& event, E
 
 void Follower::shipped(NodeState& node, Time now, const PeerSaid& event, const Ship& ship,
                        Effects& out) {
-  if (node.config.elects()) {
-    follow(node, now, event.peer, out);
-  } else if (!in_generation(node, event.peer, event.message.generation, out)) {
-    out.hang_up(event.peer);
-    return;
-  }
+  if (node.config.elects()) follow(node, now, event.peer, out);
+  if (node.doubt.lasts() && !may_take(node, event.peer, ship.high_water_mark, out)) return;
+  if (!node.config.elects() && !in_generation(node, event.peer, event.message.generation, out))
+    return out.hang_up(event.peer);
   ship_came_ = now;
   if (node.doubt.lasts() && !leader_last_) leader_last_ = ship.last_lsn;
   if (node.doubt.lasts() && is_from_serving_leader(node, ship)) copies_serving_leader_ = true;
@@ -389,6 +402,7 @@ void Follower::take_chunk(NodeState& node, Time now, const PeerSaid& event, cons
                           Effects& out) {
   if (chunk.for_adoption) return;  // we have won an election and stepped down since
   follow(node, now, event.peer, out);
+  if (node.doubt.lasts() && !may_take(node, event.peer, chunk.id.lsn, out)) return;
   copies_serving_leader_ = true;
   switch (intake_.take(node, now, event, chunk, out)) {
     case SnapshotIntake::Came::goes_on: return;

@@ -47,6 +47,8 @@ class Follower {
   void gone(NodeId peer);
   void message(NodeState& node, Time now, const PeerSaid& event, Effects& out);
   void synced(NodeState& node, Time now, Effects& out);
+  // Call it when NodeState::must_store_mark() has ceased to be true.
+  void mark_stored(NodeState& node, Time now, Effects& out);
   // `generation_lost`: the record of the generation just entered was among what the disk refused.
   void append_refused(NodeState& node, Time now, bool generation_lost, Effects& out);
   void deadline(NodeState& node, Time now, Effects& out);
@@ -59,6 +61,9 @@ class Follower {
  private:
   // Is the message from the leader of our generation? Enters a newer one; notes an older one.
   bool in_generation(NodeState& node, NodeId peer, Generation generation, Effects& out);
+  // Returns whether a node in doubt may take what a leader sends that has committed so much.
+  [[gnu::cold, gnu::noinline]] bool may_take(NodeState& node, NodeId leader, Lsn committed,
+                                             Effects& out);
   // An elected leader has been heard.
   void follow(NodeState& node, Time now, NodeId leader, Effects& out);
   void confirm(NodeState& node, Time now, NodeId leader, const Confirm& asked, Effects& out);

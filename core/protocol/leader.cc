@@ -170,6 +170,9 @@ void Leader::apply_backlog(NodeState& node, Effects& out) {
 
 void Leader::serve_if_ready(NodeState& node, Effects& out) {
   if (writes_.has_backlog(node)) return;
+  // With records and a mark that is still in doubt, a restart would need late followers as
+  // witnesses, although they may be catching up by then.
+  if (node.doubt.awaits_mark() && !node.log.has_begun()) return;
   const auto acks = std::ranges::count(writes_.followers(), true, &Progress::has_acked);
   const bool is_accepted = !needs_acceptance_ || acks >= WritePath::acks_needed(node);
   if (needs_entry_ && is_accepted && node.log.last() == generation_start_)

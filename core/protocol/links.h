@@ -25,6 +25,7 @@ class Links {
   explicit Links(const NodeConfig& config);
 
   bool is_connected(NodeId peer) const { return (connected_ & bit(peer)) != 0; }
+  std::uint32_t connected_peers() const { return connected_; }
   int connected_count() const { return connected_count_; }
   // Its how manyeth connection is that?
   std::uint32_t nth(NodeId peer) const { return links_[peer.value() - 1].nth; }

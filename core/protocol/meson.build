@@ -11,7 +11,7 @@ quorum_sources = files('quorum.cc')
 protocol_sources = files('config.cc', 'facts.cc')
 
 core_tests += {'core/protocol': [
-  'adoption', 'candidate', 'cluster_number', 'deadlines', 'election', 'facts', 'follower',
+  'adoption', 'candidate', 'cluster_number', 'deadlines', 'doubt', 'election', 'facts', 'follower',
   'follower_elected', 'forwards', 'handover', 'identity_guard', 'invariants', 'kv', 'leader',
   'leadership', 'links', 'newer_peer', 'node', 'node_elects', 'once', 'pending_writes', 'quorum',
   'refused_append', 'replicated_log', 'restore', 'rules', 'sessions', 'snapshot_intake',

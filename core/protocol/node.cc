@@ -56,6 +56,12 @@ bool Node::is_serving() const {
   return leader != nullptr && leader->is_serving();
 }
 
+bool Node::is_loading() const {
+  if (leads() && !is_serving()) return true;
+  if (state_.planted(Bug::ready_while_empty) && !state_.doubt.is_certain()) return false;
+  return state_.doubt.lasts() || state_.doubt.awaits_mark() || state_.is_restoring();
+}
+
 bool Node::replaces_lost_records() const {
   if (!state_.doubt.lasts() || state_.planted(Bug::removes_only_copy)) return true;
   const auto* follower = std::get_if<Follower>(&role_);
@@ -95,13 +101,13 @@ void Node::on(Time now, const PeerConnected& event, Effects& out) {
   if (!is_well_formed(event.generation)) return out.hang_up(event.peer);
   state_.links.connected(event.peer, now, state_.deadlines);
   forwards_.gone(event.peer, out);  // by the connection before
-  if (state_.config.is_leader())
-    learn_followers_origin(event, out);
-  else if (!state_.config.elects())
-    learn_leaders_origin(event.hello);
+  if (state_.config.is_leader()) learn_followers_origin(event, out);
   out.note(FactKind::peer_connected, event.peer, event.hello.last_lsn,
            event.hello.last_generation.value());
-  if (state_.config.elects()) greet(now, event, out);
+  if (state_.config.elects())
+    greet(now, event, out);
+  else if (!state_.config.is_leader())
+    meet_fixed_leader(event.hello, out);
   if (state_.doubt.lasts()) state_.doubt.connected(now, event, state_.deadlines, out);
   if (auto* leader = std::get_if<Leader>(&role_))
     leader->connected(state_, now, event, out);
@@ -112,7 +118,10 @@ void Node::on(Time now, const PeerConnected& event, Effects& out) {
 }
 
 void Node::on(Time now, const PeerGone& event, Effects& out) {
-  if (state_.links.is_connected(event.peer)) out.note(FactKind::peer_gone, event.peer, Lsn());
+  if (state_.links.is_connected(event.peer)) {
+    out.note(FactKind::peer_gone, event.peer, Lsn());
+    if (state_.doubt.lasts()) state_.doubt.remind_later(now, state_.deadlines);
+  }
   state_.links.gone(event.peer, now, state_.deadlines);
   // A fixed leader that is still empty may have taken its origin from a follower's wrong folder.
   if (state_.config.is_leader() && state_.links.connected_count() == 0 && state_.doubt.lasts() &&
@@ -136,7 +145,7 @@ void Node::on(Time now, const PeerGone& event, Effects& out) {
   if (auto* leader = std::get_if<Leader>(&role_))
     leader->message(state_, now, event, out);
   else if (const auto* again = std::get_if<Hello>(&event.message.body)) [[unlikely]]
-    learn_leaders_origin(*again);  // the leader has restored its log, and begun a generation
+    meet_fixed_leader(*again, out);  // the leader has restored its log, and begun a generation
   else
     std::get<Follower>(role_).message(state_, now, event, out);
 }
@@ -144,6 +153,7 @@ void Node::on(Time now, const PeerGone& event, Effects& out) {
 [[gnu::flatten]] void Node::on(Time now, const Synced& event, Effects& out) {
   if (state_.log.synced(event.up_to)) out.note(FactKind::synced, NodeId(), state_.log.durable());
   allow_for_sync(now);
+  if (state_.doubt.awaits_mark() && event.has_loss) mark_stored(now, out);
   if (state_.config.elects()) voter_.synced(state_, now, out);
   if (auto* leader = std::get_if<Leader>(&role_))
     leader->synced(state_, now, out);
@@ -151,6 +161,11 @@ void Node::on(Time now, const PeerGone& event, Effects& out) {
     candidate->synced(state_, now, out);
   else
     std::get<Follower>(role_).synced(state_, now, out);
+}
+
+void Node::mark_stored(Time now, Effects& out) {
+  if (state_.must_store_mark()) std::get<Follower>(role_).mark_stored(state_, now, out);
+  state_.doubt.mark_stored();
 }
 
 void Node::on(Time, const SyncFailed&, Effects& out) {
@@ -236,7 +251,8 @@ void Node::on(Time now, const DeadlinePassed&, Effects& out) {
 }
 
 void Node::doubt_deadline(Effects& out) {
-  state_.doubt.remind(state_.deadlines, out);
+  state_.deadlines.clear(DeadlineName::doubt);
+  out.facts.push_back(wait());
   if (state_.planted(Bug::first_start_times_out) && state_.doubt.may_be_first_start())
     state_.doubt.end(DoubtEnd::new_cluster, state_.deadlines, out);
 }
@@ -307,10 +323,18 @@ void Node::learn_followers_origin(const PeerConnected& event, Effects& out) {
     if (NodeId(n) != event.peer && state_.links.is_connected(NodeId(n))) out.hang_up(NodeId(n));
 }
 
-// A follower without records takes the origin of each generation that it joins. A leader that is
-// still restoring its log has only proposed an origin, which must not replace the follower's hint.
-void Node::learn_leaders_origin(const Hello& leader) {
+// The hello of a leader that has its log tells a follower with an unknown loss whether it lacks
+// anything. A follower without records takes the origin of each generation that it joins. A leader
+// that is still restoring its log has only proposed an origin, which must not replace that hint.
+void Node::meet_fixed_leader(const Hello& leader, Effects& out) {
   if (leader.restoring || is_foreign(leader)) return;
+  if (state_.doubt.lasts() && !state_.is_restoring()) {
+    if (state_.rank() < std::pair(leader.last_generation, leader.last_lsn))
+      state_.fall_behind(NodeConfig::leader(), leader.last_lsn, out);
+    else
+      state_.doubt.end(DoubtEnd::caught_up, state_.deadlines, out);
+  }
+  if (state_.must_store_mark()) return;
   if (origin_of(leader.cluster) != 0 || !state_.has_origin())
     state_.config.cluster = leader.cluster;
 }

@@ -60,6 +60,8 @@ class Node {
   const Rules& rules() const { return *state_.rules; }
   const ReplicatedLog& log() const { return state_.log; }
   const Doubt& doubt() const { return state_.doubt; }
+  // Returns the fact `doubt_lasts`, which says whom a node in doubt waits for.
+  Fact wait() const { return state_.doubt.wait(state_.links, leader()); }
   // Whether a serving leader's log has replaced the records that this node has lost, or is
   // replacing them. Until then, what is left of those records may be their only copy.
   bool replaces_lost_records() const;
@@ -77,6 +79,9 @@ class Node {
   NodeId leader() const;
   // Whether clients are served here.
   bool is_serving() const;
+  // `loading` in INFO: it may lack a committed record that it has acknowledged, or would think so
+  // after a restart. Or it leads, and does not serve yet.
+  bool is_loading() const;
   // Is it better not to ask for more, a request of so many bytes, while others of the same client
   // wait for their answers? Half of the room is kept for who has none: what is too much is refused.
   bool is_crowded(std::size_t bytes) const {
@@ -105,7 +110,8 @@ class Node {
   void assert_invariants();
   bool has_only_hint(const Hello& peer) const;
   void learn_followers_origin(const PeerConnected& event, Effects& out);
-  [[gnu::cold, gnu::noinline]] void learn_leaders_origin(const Hello& leader);
+  [[gnu::cold, gnu::noinline]] void meet_fixed_leader(const Hello& leader, Effects& out);
+  [[gnu::cold, gnu::noinline]] void mark_stored(Time now, Effects& out);
   [[gnu::cold]] void doubt_deadline(Effects& out);
   [[gnu::cold]] void take_step(Time now, Effects& out);
 

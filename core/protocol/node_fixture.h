@@ -73,6 +73,12 @@ class Stage {
     file_[byte] ^= 1;
     return start();
   }
+  // Its next start finds an empty folder. Requires that it is down.
+  void replace_disk() {
+    file_.clear();
+    dropped_ = 0;
+    stored = {.loss = {TailLoss::unknown, true}};
+  }
   // The process dies and the machine with it: what wasn't synced is lost, but for so many bytes.
   void crash(std::size_t kept_bytes = 0) {
     file_.resize(std::min(file_.size(), durable_ + kept_bytes));
@@ -160,7 +166,9 @@ class Stage {
     if (is_up()) stored = node_->log().wal().mark(node_->doubt().loss());
     return tell_it(Synced{ByteCount(durable_)});
   }
-  bool has_unsynced() const { return durable_ < file_.size(); }
+  bool has_unsynced() const {
+    return durable_ < file_.size() || (is_up() && node_->doubt().awaits_mark());
+  }
   Stage& synced_up_to(std::size_t bytes) {
     durable_ = std::max(durable_, bytes);
     return tell_it(Synced{ByteCount(bytes)});
@@ -243,7 +251,6 @@ class Stage {
     do {
       node_->step(now_, TurnEnded{}, effects_);
     } while (perform(done));
-    if (!has_unsynced()) stored.loss = node_->doubt().loss();  // by a sync of its own
     for (const Fact& fact : effects_.facts) story_.push_back(narrate(fact));
     return *this;
   }

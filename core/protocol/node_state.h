@@ -81,7 +81,24 @@ struct NodeState {
   }
   // Whether its durable records may be fewer than it has acknowledged: it has lost some, or the log
   // begins with a snapshot that is not durable yet.
-  bool is_restoring() const { return doubt.is_certain() || log.awaits_durable_snapshot(); }
+  bool is_restoring() const {
+    return doubt.loss().lacks_records() || log.awaits_durable_snapshot();
+  }
+  // Returns the generation and LSN of its last durable record, by which logs are ranked. A node
+  // that is catching up knows that the cluster has records, so it outranks an empty log.
+  std::pair<Generation, Lsn> rank() const {
+    const Generation least(doubt.loss().is_behind ? 1 : 0);
+    return {std::max(log.wal().generation_at(log.durable()), least), log.durable()};
+  }
+  // Whether it must take nothing from its leader yet: after a kill, a mark that knows of no leader
+  // would let the first records pass for the whole log.
+  bool must_store_mark() const {
+    return doubt.awaits_mark() && doubt.lasts() && !planted(Bug::copies_before_its_mark);
+  }
+  // Call it when the leader turns out to have records up to `last`, which this node lacks.
+  void fall_behind(NodeId leader, Lsn last, Effects& out) {
+    if (!planted(Bug::fragment_passes_for_whole)) doubt.fall_behind(leader, last, out);
+  }
   // Whether it may have forgotten a newer generation, and so must not back a leader.
   bool awaits_hellos() const {
     return doubt.awaits_hellos() && !planted(Bug::backs_leader_with_lost_tail);

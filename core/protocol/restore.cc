@@ -59,6 +59,8 @@ bool Restore::proceed(NodeState& node, Time now, const std::vector<Progress>& fo
   }
   if (!has_heard_enough(node, followers, acks)) {
     source_ = NodeId();
+    if (node.links.connected_count() == node.config.followers())
+      out.note(FactKind::doubt_lasts, NodeId(), Lsn(), 0, static_cast<std::uint64_t>(Wait::rescue));
     return false;
   }
   const Wal& wal = node.log.wal();

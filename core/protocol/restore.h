@@ -6,8 +6,8 @@
 // followers have said hello, and takes over the log of that one from the last LSN on which they
 // agree. If no one holds more than its own sound part, that part is all that can have been OK'd.
 // Source: Protocol-Aware Recovery (FAST '18); the bound is the intersection of quorums.
-// A follower that is restoring its own log vouches for nothing and is not counted. Others may have
-// an unknown loss, so a leader in doubt (doubt.h) waits for more of them.
+// A follower that is restoring its own log, or catching up, vouches for nothing and is not counted.
+// Others may have an unknown loss, so a leader in doubt (doubt.h) waits for more of them.
 //
 // A leader without a loss takes the same steps, but waits only for Q followers.
 #pragma once

@@ -18,8 +18,8 @@ namespace quorate {
 struct Hello {
   std::uint64_t cluster = 0;   // members of another cluster are turned away
   Lsn last_lsn;                // of what is durable here
-  Generation last_generation;  // of that record
-  bool restoring = false;      // my log lost records to damage; I vouch for nothing yet
+  Generation last_generation;  // of that record; at least 1 if I am catching up
+  bool restoring = false;      // I know that my log lacks records; I vouch for nothing yet
 };
 
 // Leader to follower: records that follow prev_lsn; without records, a question: do we agree so

@@ -115,10 +115,11 @@ TEST_CASE_FIXTURE(DataFolder, "check folder: a log ends at its break, whatever f
 
 TEST_CASE_FIXTURE(DataFolder, "check folder: a loss that an earlier start has noted still counts") {
   DurableMark mark(folder);
-  for (const auto& [loss, result] : {std::pair{TailLoss::none, "0"},
-                                     {TailLoss::unknown, "4 missing_mark"},
-                                     {TailLoss::certain, "1 unfinished_repair"}}) {
-    mark.store(wal.mark({loss}));
+  for (const auto& [loss, result] : {std::pair{Loss(), "0"},
+                                     {{TailLoss::unknown, true}, "4 missing_mark"},
+                                     {{TailLoss::unknown, true, true}, "4 catching_up"},
+                                     {{TailLoss::certain}, "1 unfinished_repair"}}) {
+    mark.store(wal.mark(loss));
     CHECK(check() == result);
   }
 }

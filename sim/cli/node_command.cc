@@ -57,7 +57,7 @@ class Voice {
         folder_(std::move(folder)),
         id_(node.id),
         log_(options.facts ? NodeLog::Shows::every_fact : NodeLog::Shows::changes, node.profile,
-             node.members, node.is_leader(), node.write_timeout),
+             node.members, node.id, node.write_timeout),
         few_facts_(options.few_facts),
         facts_(options.facts_fd) {}
 

@@ -103,8 +103,8 @@ std::string standing_of(const Node& node) {
          " in generation " + std::to_string(log.generation().value()) + ", log up to " +
          lsn_text(log.last()) + ", durable " + lsn_text(log.durable()) +
          (knows_mark ? ", committed " + lsn_text(node.high_water_mark()) : "") +
-         (node.doubt().lasts() && node.doubt().wait().a != 0
-              ? "; " + narrate(node.doubt().wait(), node.config().profile)
+         (node.doubt().lasts() && node.wait().a != 0
+              ? "; " + narrate(node.wait(), node.config().profile)
               : "");
 }
 
@@ -204,9 +204,10 @@ FailureDetails StoreCluster::failure_details() const {
 std::string StoreCluster::unfinished_start() const {
   for (const NodeId id : checker_.evidence().nodes) {
     const Node* const node = running_node(*run_.world, id);
-    if (node != nullptr && node->doubt().may_be_first_start() && node->doubt().wait().a != 0)
-      return node_name(id, settings_.node.profile) + " " +
-             narrate(node->doubt().wait(), settings_.node.profile);
+    if (node == nullptr || !node->doubt().lasts()) continue;
+    const Fact wait = node->wait();
+    if (static_cast<Wait>(wait.b) == Wait::first_start && wait.a != 0)
+      return node_name(id, settings_.node.profile) + " " + narrate(wait, settings_.node.profile);
   }
   return {};
 }

@@ -33,7 +33,7 @@ Field<ClusterSpec> hides_damage_key() {
   return own("hides_damage", &StoreKeys::hides_damage, of_kind(ShapeKind::flag),
              {"whether a corrupted node has no evidence of its loss: its file `durable` is "
               "destroyed, too, and an empty folder starts without `--rejoin`; only a minority is "
-              "then corrupted",
+              "corrupted at a time, and a node leaves it when `INFO` shows `loading:0`",
               kAnyLeader});
 }
 

@@ -675,7 +675,10 @@ void Faults::stop(World& world, const PlannedFault& fault, Observer& observer) {
 bool Faults::pay_for(const World& world, const PlannedFault& damage) {
   using enum FormatFaults::Cost;
   const FormatFaults::Cost cost = of_format_ == nullptr ? none : of_format_->cost_of(damage.kind);
-  if (cost != none && !membership_.lose(world, damage.node, true)) return false;
+  if (cost == none) return true;
+  for (const NodeId damaged : EachOf{membership_.damaged()})
+    if (of_format_->reports_recovery(world, damaged)) membership_.regain(damaged);
+  if (!membership_.lose(world, damage.node, true)) return false;
   if (cost == node) excused_ |= bit(damage.node);
   return true;
 }

@@ -116,6 +116,9 @@ class FormatFaults {
   // `index` is its place in the plan. A fault that shows at a start strikes just before that.
   virtual void strike(World& world, const PlannedFault& fault, std::uint32_t index,
                       Observer& observer) = 0;
+  // Whether a node that a fault has damaged tells its operator that it has recovered. That gives
+  // the fault's cost back.
+  virtual bool reports_recovery(const World& /*world*/, NodeId /*node*/) const { return false; }
 };
 
 class Faults {

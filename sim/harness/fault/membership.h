@@ -36,6 +36,12 @@ class Membership {
   // budget or Role::may_lose. If the membership is fixed and no node is damaged, the budget is not
   // checked: keeping a majority is then up to the scenario.
   bool lose(const World& world, NodeId node, bool is_damaged = false);
+  // Takes back the loss of a damaged node, which runs and has recovered.
+  void regain(NodeId node) {
+    lost_ &= ~bit(node);
+    damaged_ &= ~bit(node);
+  }
+  NodeSet damaged() const { return damaged_; }
   // Marks a removed node as shut down. Returns false if the cluster may still need it.
   bool retire(const World& world, NodeId node);
   // Called when `node` has halted. Returns true if it has learnt of its removal, and so stays down.

@@ -234,10 +234,10 @@ Fields<RandomFault> random_keys_of(const FaultRow& kind) {
   if (kind.takes("among_last"))
     table.add(field("among_last", &RandomFault::among_last, range(0, kHighestLsn),
                     "as in `faults`; each fault draws its own"));
-  if (kind.kind == FaultKind::damage_disk)
+  if (kind.kind == FaultKind::damage_disk || kind.kind == FaultKind::wipe_disk)
     table.add(field("elsewhere_percent", &RandomFault::elsewhere_percent, whole(0, 100),
-                    "for `damage_disk`: percentage of the faults that draw their own node, which "
-                    "may exceed the budget (B3); all others hit the same node"));
+                    "for `damage_disk` and `wipe_disk`: percentage of the faults that draw their "
+                    "own node, which may exceed the budget (B3); all others hit the same node"));
   if (kind.takes("how"))
     table.add(field("how", &RandomFault::how, some_of<Damage>(),
                     {"each fault draws one of these; without it, `bit` in the store, and for "

@@ -40,6 +40,9 @@ class AlwaysActsForCause : public Diagnostic {
     lives_[fact.node].is_in_doubt = false;
     lives_[fact.node].has_new_mark = true;
   }
+  void on(const event::Decided<FactKind::fell_behind>& fact) {
+    lives_[fact.node].has_new_mark = true;
+  }
   void on(const event::Synced& sync) {
     if (sync.up_to <= log(sync.node).durable_bytes() && !contains(evidence().starting, sync.node) &&
         !std::exchange(lives_[sync.node].has_new_mark, false))
@@ -68,7 +71,7 @@ class AlwaysActsForCause : public Diagnostic {
   struct Life {
     Time began_at;
     bool has_generation = false;  // the node has written a generation record since `began_at`
-    bool has_new_mark = false;    // the end of its doubt may need a sync of its own
+    bool has_new_mark = false;    // a change of its doubt may need a sync of its own
     bool is_in_doubt = false;
   };
 

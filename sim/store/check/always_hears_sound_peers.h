@@ -49,10 +49,17 @@ class AlwaysHearsSoundPeers : public Diagnostic {
     if (evidence().is(kFixedLeader) && fact.node == kLeader && evidence().bit_flipped != 0)
       explain(fact.node, NodeId());
   }
+  // A fixed leader's follower connects again, once, when its mark says that it is catching up.
+  void on(const event::Decided<FactKind::fell_behind>& fact) {
+    if (evidence().is(kFixedLeader)) reconnects_ |= bit(fact.node);
+  }
   void on(const event::Decided<FactKind::peer_gone>& fact) {
     gone_[fact.node] |= unexplained_[fact.node] & bit(fact.peer);
   }
-  void on(const event::Started& started) { explain(started.node, NodeId()); }
+  void on(const event::Started& started) {
+    explain(started.node, NodeId());
+    reconnects_ &= ~bit(started.node);
+  }
 
   void on(const event::TurnOver& turn) {
     if (unexplained_[turn.node] != 0) judge(turn.node);
@@ -62,6 +69,10 @@ class AlwaysHearsSoundPeers : public Diagnostic {
   // A connection without a hello belongs to no peer yet, and may be closed to make room.
   [[gnu::cold]] void judge(NodeId node) {
     const bool stops = driver_on(node) != nullptr && driver_on(node)->halted();
+    if (contains(reconnects_, node) && gone_[node] != 0) {
+      reconnects_ &= ~bit(node);
+      explain(node, kLeader);
+    }
     for (const NodeId peer : evidence().nodes)
       if (!stops && contains(unexplained_[node] & gone_[node], peer))
         violate("{} hung up on {}, which was not silent{}", node, peer,
@@ -82,6 +93,7 @@ class AlwaysHearsSoundPeers : public Diagnostic {
   }
 
   NodeSet forged_ = 0;
+  NodeSet reconnects_ = 0;
   NodeSet foreigners_ = 0;  // the nodes that have run on the folder of another cluster
   PerPeer<NodeSet> corrupted_from_{};
   PerPeer<NodeSet> unexplained_{};  // the peers that the node has hung up on in this turn

@@ -2,7 +2,7 @@
 // simulated disk has no such file, so the check asks the node after each turn, as a full disk
 // would.
 //
-// S36: A node that has not yet got back the records that it lost removes their saved copy only if,
+// S37: A node that has not yet got back the records that it lost removes their saved copy only if,
 // since its start, a leader whose log is on a quorum has sent it records, or a leader its snapshot.
 #pragma once
 
@@ -15,7 +15,7 @@ namespace quorate::sim {
 class AlwaysKeepsOnlyCopy : public Diagnostic {
  public:
   static constexpr About kAbout{
-      "always_keeps_only_copy", "S36", kAnyLeader,
+      "always_keeps_only_copy", "S37", kAnyLeader,
       "what was saved from a corrupted log stays until a leader's log replaces it"};
 
   void on(const event::Started& started) {

@@ -126,11 +126,7 @@ class AlwaysMemoryMatchesDisk : public Diagnostic {
          wal.voted_for() != known.voted_for))
       near_miss("{}, {} has lost its vote for {} in {}", where, node, known.voted_for,
                 known.voted_in);
-    // A fixed leader does not rely on a follower to notice a loss that has left no evidence.
-    const bool may_lack = running_on(node)->doubt().lasts() ||
-                          (evidence().is(kFixedLeader) && node != kLeader && disk.has_lost_tail() &&
-                           evidence().servers->hides_damage());
-    if (wal.last_lsn() < known.held && !may_lack)
+    if (wal.last_lsn() < known.held && !running_on(node)->doubt().lasts())
       near_miss("{}, {} does not know that it has lost {}, which was committed", where, node,
                 known.held);
   }

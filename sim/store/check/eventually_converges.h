@@ -32,7 +32,7 @@ class EventuallyConverges : public Diagnostic {
                      waits_for(ended.gone));
     if (!evidence().quorum_is_possible(ended.gone)) return;  // the runner reports that waiver
     NodeSet absent = ended.gone;
-    if (lags) absent |= evidence().with_loss(TailLoss::certain) | evidence().shut_out();
+    if (lags) absent |= evidence().lacking() | evidence().shut_out();
     absent |= evidence().stuck_in_doubt(absent);
     if (!evidence().quorum_is_possible(absent) || (lags && first_lag(absent).what != nullptr))
       return verdict().waive(kRecovery, excuse);

@@ -25,6 +25,7 @@
 #include "sim/store/check/always_keeps_only_copy.h"
 #include "sim/store/check/always_keeps_promises.h"
 #include "sim/store/check/always_keeps_sound_leader.h"
+#include "sim/store/check/always_knows_its_fragment.h"
 #include "sim/store/check/always_leader_is_complete.h"
 #include "sim/store/check/always_linearizable.h"
 #include "sim/store/check/always_logs_agree.h"
@@ -38,6 +39,7 @@
 #include "sim/store/check/always_quorum_answers.h"
 #include "sim/store/check/always_reads_committed.h"
 #include "sim/store/check/always_reads_confirmed.h"
+#include "sim/store/check/always_ready_has_data.h"
 #include "sim/store/check/always_recovery_is_honest.h"
 #include "sim/store/check/always_refusal_has_cause.h"
 #include "sim/store/check/always_refuses_foreign_log.h"
@@ -74,6 +76,8 @@ using StoreChecks = std::tuple<
     AlwaysVoteIsEarned,
     AlwaysKeepsPromises,
     AlwaysDoubtsLostTail,
+    AlwaysReadyHasData,
+    AlwaysKnowsItsFragment,
     AlwaysAnnouncesItsLog,
     AlwaysKeepsOnlyCopy,
     AlwaysCountsWhatWasSent,

@@ -46,6 +46,13 @@ NodeSet StoreEvidence::with_loss(TailLoss loss) const {
   return found;
 }
 
+NodeSet StoreEvidence::lacking() const {
+  NodeSet found = with_loss(TailLoss::certain);
+  for (const NodeId node : nodes)
+    if (bit_flipped != 0 && servers->folder(node).mark().loss.is_behind) found |= bit(node);
+  return found;
+}
+
 NodeSet StoreEvidence::stuck_in_doubt(NodeSet gone) const {
   if (gone == 0 || !is(kElectedLeader)) return 0;
   NodeSet stuck = 0;
@@ -62,7 +69,7 @@ std::string_view StoreEvidence::why_beyond_budget(NodeSet gone) const {
   }
   const NodeSet stuck = stuck_in_doubt(gone);
   if (stuck != 0 && !quorum_is_possible(gone | stuck)) return kStuckInDoubt;
-  const NodeSet abstaining = with_loss(TailLoss::certain) & ~gone;
+  const NodeSet abstaining = lacking() & ~gone;
   if (abstaining == 0 ||
       quorum_is_possible(gone | abstaining | with_loss(TailLoss::unknown) | stuck))
     return {};
@@ -72,7 +79,7 @@ std::string_view StoreEvidence::why_beyond_budget(NodeSet gone) const {
 // B3 in sim/docs/store/guarantees.md.
 bool StoreEvidence::lacks_witnesses(NodeSet gone) const {
   if (contains(with_loss(TailLoss::none) | gone, kLeader)) return false;
-  NodeSet unfit = gone | with_loss(TailLoss::certain) | bit(kLeader);
+  NodeSet unfit = gone | lacking() | bit(kLeader);
   if (gone == 0 && unfit == bit(kLeader)) return quorum <= 1;
   const int minority = std::max((static_cast<int>(nodes.size()) - 1) / 2, 1);
   if (gone != 0 && std::popcount(gone) + minority >= quorum) return true;

@@ -80,6 +80,9 @@ struct StoreEvidence : Evidence, RunTotals {
   bool may_refuse_for_ever(NodeSet gone) const { return !why_beyond_budget(gone).empty(); }
   // Returns the nodes whose marks have that loss.
   NodeSet with_loss(TailLoss loss) const;
+  // Returns the nodes that know that they lack records. One that is catching up counts only if some
+  // disk was damaged: without that, a late start must not stop the cluster.
+  NodeSet lacking() const;
   // Returns the nodes that count as down, because their doubt waits for one of `gone` (B2b).
   NodeSet stuck_in_doubt(NodeSet gone) const;
 

@@ -17,10 +17,15 @@ class StoreFaults final : public FormatFaults {
   // A run begins.
   void reset() { damage_.reset(); }
 
-  // Hidden damage is safe only on a minority. Other damage is safe on any number of nodes, except
-  // in a case that obstacle_to() leaves out.
+  // Hidden damage is safe only on a minority at a time. Other damage is safe on any number of
+  // nodes, except in a case that obstacle_to() leaves out.
   Cost cost_of(FaultKind kind) const override {
     return row_of(kind).destroys_data && servers_.hides_damage() ? Cost::vote : Cost::none;
+  }
+  // Like a real operator, the simulator goes by `loading` in INFO.
+  bool reports_recovery(const World& world, NodeId node) const override {
+    const Node* const running = running_node(world, node);
+    return running != nullptr && !running->is_loading();
   }
   NoEffect obstacle_to(const World& world, const PlannedFault& fault) const override;
   std::optional<ArmedMoment> moment_for(const PlannedFault& fault) const override;

@@ -59,6 +59,7 @@ std::optional<Moment> moment_in(const Fact& fact) {
     case FactKind::snapshot_wanted: return Moment::transfer;
     case FactKind::snapshot_installed: return Moment::install;
     case FactKind::started: return Moment::start;
+    case FactKind::fell_behind: return Moment::repair;
     case FactKind::doubt_begun:
       if (static_cast<TailLoss>(fact.a) == TailLoss::unknown && fact.lsn.is_none()) return {};
       return Moment::repair;

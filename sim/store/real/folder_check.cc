@@ -154,7 +154,10 @@ class FolderReading {
     else if (found.loss.records == TailLoss::certain)
       add("unfinished_repair", FolderVerdict::damaged,
           "The member has not yet recovered the records that it lost earlier.");
-    if (mark_.loss.records == TailLoss::unknown && !check_.contents->last.is_none())
+    if (mark_.loss.is_behind)
+      add("catching_up", FolderVerdict::undecided,
+          "The member is catching up: it has not yet copied all records of its leader.");
+    else if (mark_.loss.records == TailLoss::unknown && !check_.contents->last.is_none())
       add("missing_mark", FolderVerdict::undecided,
           "The member has started without an exact file `durable`, and has not yet caught up.");
     if (found.torn() && !found.is_corrupt && !is_broken_within)

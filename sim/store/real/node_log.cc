@@ -1,5 +1,6 @@
 #include "sim/store/real/node_log.h"
 
+#include <algorithm>
 #include <utility>
 
 namespace quorate::cli {
@@ -37,6 +38,7 @@ bool is_change_of_state(FactKind kind) {
     case FactKind::doubt_begun:
     case FactKind::doubt_lasts:
     case FactKind::doubt_ended:
+    case FactKind::fell_behind:
     case FactKind::elected:
     case FactKind::adopted:
     case FactKind::leader_found:
@@ -85,17 +87,31 @@ std::string NodeLog::sentence_on(Link& link, const Fact& fact, Time now) {
          "have the same heartbeat_ms and peer_silence_ms. Further reconnections are not logged";
 }
 
-std::string NodeLog::waiting_sentence() const {
+void NodeLog::note_wait(const Fact& fact, Time now) {
+  const bool is_fixed_leader = profile_ == Profile::ack_quorum && self_ == NodeConfig::leader();
+  if (fact.kind == FactKind::stood || (fact.kind == FactKind::started && is_fixed_leader))
+    waiting_since_ = std::min(waiting_since_, now);
+  if (fact.kind != FactKind::serving && fact.kind != FactKind::leader_found) return;
+  waiting_since_ = Time::never();
+  awaited_.clear();
+}
+
+// Speaks again only when other members are absent.
+std::string NodeLog::waiting_sentence() {
   std::string absent;
-  for (std::uint32_t n = 2; n <= members_; ++n)
-    if (const auto link = links_.find(NodeId(n)); link == links_.end() || !link->second.is_up)
+  for (std::uint32_t n = 1; n <= members_; ++n)
+    if (const auto link = links_.find(NodeId(n));
+        NodeId(n) != self_ && (link == links_.end() || !link->second.is_up))
       absent += (absent.empty() ? "" : ", ") + node_name(NodeId(n), profile_);
-  return absent.empty() ? "" : "does not serve yet, and has no connection to " + absent;
+  if (absent.empty() || std::exchange(awaited_, absent) == absent) return "";
+  return profile_ == Profile::ack_quorum ? "does not serve yet, and has no connection to " + absent
+                                         : "has no leader, and no connection to " + absent;
 }
 
 bool NodeLog::needs_time(const Fact& fact) const {
   if (fact.kind == FactKind::appended) return timed_.is_none();
-  return fact.kind == FactKind::synced || is_change_of_state(fact.kind);
+  return fact.kind == FactKind::synced || fact.kind == FactKind::stood ||
+         is_change_of_state(fact.kind);
 }
 
 std::string NodeLog::sentence_on_sync(const Fact& synced, Time now) {
@@ -122,9 +138,9 @@ std::string NodeLog::lasting(Time now) {
     alone_since_ = Time::never();
     return "no other member is connected yet: are they up, and are their addresses right?";
   }
-  if (loading_since_ < now && now - loading_since_ >= kLasts) {
-    loading_since_ = Time::never();
-    return waiting_sentence();
+  if (waiting_since_ < now && now - waiting_since_ >= kLasts) {
+    waiting_since_ = now;
+    if (std::string sentence = waiting_sentence(); !sentence.empty()) return sentence;
   }
   if (now >= holds_until_)
     for (auto& [peer, link] : links_)
@@ -154,8 +170,7 @@ std::string NodeLog::sentence(const Fact& fact, Time now) {
   if (shows_ == Shows::every_fact) return narrate(fact, profile_);
   if (!fact.peer.is_none()) alone_since_ = Time::never();
   if (fact.kind == FactKind::started && members_ > 1) alone_since_ = now;
-  if (fact.kind == FactKind::started && is_fixed_leader_) loading_since_ = now;
-  if (fact.kind == FactKind::serving) loading_since_ = Time::never();
+  note_wait(fact, now);
   if (fact.kind == FactKind::log_cut || fact.kind == FactKind::disk_refused) timed_ = Lsn();
   if (is_said(fact)) return "";
   if (fact.kind == FactKind::peer_connected || fact.kind == FactKind::peer_gone || is_silent(fact))

@@ -25,12 +25,12 @@ class NodeLog {
  public:
   enum class Shows { changes, every_fact };
   explicit NodeLog(Shows shows = Shows::changes, Profile profile = Profile::ack_quorum,
-                   std::uint32_t members = 1, bool is_fixed_leader = false,
+                   std::uint32_t members = 1, NodeId self = NodeId(),
                    Duration write_timeout = NodeConfig().write_timeout)
       : shows_(shows),
         profile_(profile),
         members_(members),
-        is_fixed_leader_(is_fixed_leader),
+        self_(self),
         write_timeout_(write_timeout) {}
 
   // What to say about it, a sentence without an end; empty: nothing. `now` counts only if
@@ -56,20 +56,23 @@ class NodeLog {
 
   bool is_said(const Fact& fact);
   std::string sentence_on(Link& link, const Fact& fact, Time now);
-  std::string waiting_sentence() const;
+  void note_wait(const Fact& fact, Time now);
+  std::string waiting_sentence();
   std::string sentence_on_sync(const Fact& synced, Time now);
 
   Shows shows_;
   Profile profile_;
   std::uint32_t members_;
-  bool is_fixed_leader_;
+  NodeId self_;
   Duration write_timeout_;
   // One record at a time is timed, from its append to its sync.
   Lsn timed_;
   Time timed_since_;
   std::optional<Time> slow_at_;  // of the last slow sync, until the disk is said to be fast again
   Time alone_since_ = Time::never();  // started then, and has heard of nobody
-  Time loading_since_ = Time::never();  // a fixed leader that started then, and does not serve yet
+  // Since then a fixed leader has not served, or a member has found no leader.
+  Time waiting_since_ = Time::never();
+  std::string awaited_;  // The absent members that it has last named.
   Lsn refused_;                       // found no room; none: there is room
   std::set<NodeId> full_peers_;
   std::set<NodeId> newer_peers_;  // have sent what this release can't read

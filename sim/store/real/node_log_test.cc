@@ -147,7 +147,7 @@ TEST_CASE("node log: a member that nobody comes to, says so once, and one that i
 
 TEST_CASE("node log: a fixed leader that does not get to serve names the absent followers, once") {
   for (const bool serves : {false, true}) {
-    NodeLog log(NodeLog::Shows::changes, Profile::ack_quorum, 3, true);
+    NodeLog log(NodeLog::Shows::changes, Profile::ack_quorum, 3, NodeId(1));
     const Time start(1'000'000);
     log.sentence({FactKind::started, NodeId(), Lsn(), 0, 0}, start);
     log.sentence({FactKind::peer_connected, NodeId(2), Lsn(), 0, 0}, start);
@@ -155,6 +155,21 @@ TEST_CASE("node log: a fixed leader that does not get to serve names the absent 
     CHECK(log.lasting(start + milliseconds(2000)).ends_with("connection to follower-2") != serves);
     CHECK(log.lasting(start + milliseconds(9000)) == "");
   }
+}
+
+TEST_CASE("node log: a member that finds no leader names the absent members as they change") {
+  NodeLog log(NodeLog::Shows::changes, Profile::replicated_log, 3, NodeId(2));
+  const auto at = [](std::int64_t ms) { return Time() + milliseconds(ms); };
+  log.sentence({FactKind::peer_connected, NodeId(1), Lsn(), 0, 0}, at(0));
+  for (const int ms : {1000, 2000}) log.sentence({FactKind::stood, NodeId(), Lsn(), 2, 1}, at(ms));
+  CHECK(log.lasting(at(2999)) == "");
+  CHECK(log.lasting(at(3000)) == "has no leader, and no connection to node-3");
+  CHECK(log.lasting(at(6000)) == "");
+  log.sentence({FactKind::peer_gone, NodeId(1), Lsn(), 0, 0}, at(7000));
+  CHECK(log.lasting(at(9000)) == "has no leader, and no connection to node-1, node-3");
+  log.sentence({FactKind::peer_connected, NodeId(3), Lsn(), 0, 0}, at(9000));
+  log.sentence({FactKind::leader_found, NodeId(3), Lsn(), 2, 0}, at(9500));
+  CHECK(log.lasting(at(20'000)) == "");
 }
 
 TEST_CASE("node log: connections that end for lack of room are blamed on the disk, once") {
