@@ -75,6 +75,7 @@ TEST_CASE("for real: the scenarios of the folder, these can be made") {
                                   "damaged_record_on_the_leader",
                                   "del_after_a_timed_out_write",
                                   "deposed_leader_that_reads",
+                                  "election_on_slow_disks",
                                   "failover_amid_a_write",
                                   "first_start_of_five_followers",
                                   "five_records",
