@@ -17,6 +17,12 @@ bool is_from_serving_leader(const NodeState& node, const Ship& ship) {
   return ship.high_water_mark >= needed && !ship.high_water_mark.is_none();
 }
 
+// Whether the log has a record of another generation at this one's LSN.
+bool conflicts_with(const Wal& wal, const RecordView& record) {
+  return record.lsn > wal.base() && record.lsn <= wal.last_lsn() &&
+         wal.generation_at(record.lsn) != record.generation;
+}
+
 }  // namespace
 
 Hello Follower::hello(const NodeState& node) {
@@ -171,6 +177,12 @@ bool Follower::take_records(NodeState& node, Time now, const PeerSaid& event, co
       refuse_record(node, now, event.peer, expected, rest, out);
       return false;
     }
+    // Even a longer log may lack committed records, which shows only at the first conflict.
+    if (node.doubt.lasts() && node.config.elects() && expected <= ship.high_water_mark &&
+        expected <= leader_last_ && conflicts_with(node.log.wal(), scan.record)) [[unlikely]] {
+      node.fall_behind(event.peer, expected, out);
+      if (!may_take(node, event.peer, ship.high_water_mark, out)) return false;
+    }
     if (!take(node, event.peer, scan.record, rest.first(scan.size), out)) return false;
     rest = rest.subspan(scan.size);
   }
@@ -202,9 +214,7 @@ bool Follower::take(NodeState& node, NodeId leader, const RecordView& record, By
 }
 
 bool Follower::has(NodeState& node, NodeId leader, const RecordView& record, Effects& out) {
-  const Wal& wal = node.log.wal();
-  const bool conflicts =
-      record.lsn > wal.base() && wal.generation_at(record.lsn) != record.generation;
+  const bool conflicts = conflicts_with(node.log.wal(), record);
   if (conflicts ? !node.planted(Bug::keeps_conflicting)
                 : record.lsn > node.high_water_mark && node.planted(Bug::cuts_at_repeated_record)) {
     if (node.may_replace_after(record.lsn.prev(), leader, out)) cut(node, record.lsn.prev(), out);

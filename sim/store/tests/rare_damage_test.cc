@@ -19,6 +19,19 @@ TEST_CASE("rare damage: damage is beyond the budget once the snapshot that cover
     "expect": {"ok": 6}})");
 }
 
+TEST_CASE("rare damage: a node whose longer log conflicts with committed records is catching up") {
+  passes(R"({"about": "x", "profile": "replicated_log", "seed": 14,
+    "cluster": {"election_timeout_ms": {"min": 100, "max": 250}, "eager_percent": 100,
+    "hides_damage": true}, "disk": {"sync": 100}, "workload": {"writes": 1},
+    "network": {"delay": 200, "split_percent": 0, "join_percent": 0, "short_write_percent": 0},
+    "faults": [
+      {"fault": "hold", "after": {"did": "ship"}, "node": "actor", "by_us": 157875},
+      {"fault": "damage_disk", "after": {"node": "node-1", "did": "truncation"}, "node": "node-1",
+       "among_last": 8, "how": "tail"},
+      {"fault": "crash", "after": {"node": "node-1", "did": "truncation"}, "node": "node-1",
+       "restart_after_ms": 0, "kills": true}]})");
+}
+
 TEST_CASE("rare damage: a break undoes a truncation of the log that a winner adopts") {
   passes(R"(
     {"about": "x", "profile": "replicated_log", "seed": 1040, "cluster": {"election": "adopt",
