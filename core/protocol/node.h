@@ -148,7 +148,7 @@ class Node {
                                            Effects& out);
   [[gnu::cold, gnu::noinline]] void drop_failed_founding(Time now, NodeId peer, Effects& out);
   bool hears_leader(Time now) const;
-  // Starts the election timeout anew if a sync is slow (election.h), and notes that it has ended.
+  // Restarts the election timeout if a sync is slow (election.h), and notes that it has ended.
   void allow_for_sync(Time now);
   void beat(Time now, Effects& out);
   // A client's request that is another's to answer.
