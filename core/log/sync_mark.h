@@ -23,7 +23,7 @@ enum class TailLoss : std::uint8_t {
 struct Loss {
   TailLoss records = TailLoss::none;
   bool promises = false;  // Its generation and its vote. They are never lost without `records`.
-  // Only with an unknown loss: the node has met a leader with more records, and is catching up.
+  // Only with an unknown loss: the node is catching up with a log that has more records.
   bool is_behind = false;
 
   // Whether the node knows that its log is not whole.

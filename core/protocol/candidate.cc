@@ -96,6 +96,9 @@ void Candidate::voted(NodeState& node, Time now, NodeId voter, const Vote& vote,
   if (vote.ballot() == Ballot::refused || !is_asked || has_won_ ||
       vote.proposed != proposed_by(node, vote.is_pre))
     return;
+  // A node in doubt adopts no log: a crash would leave a fragment that passes for the whole.
+  const Generation of_last = vote.log_generation();
+  if (node.doubt.lasts() && node.rank() < std::pair(of_last, vote.last_lsn)) return;
   const Tally& tally = vote.is_pre ? pre_votes_ : votes_;
   if ((tally.granted & Links::bit(voter)) != 0 && !node.planted(Bug::counts_vote_twice)) return;
   const bool is_enough = count(node, voter, vote.ballot(), vote.is_pre, out);
@@ -103,7 +106,6 @@ void Candidate::voted(NodeState& node, Time now, NodeId voter, const Vote& vote,
     if (is_enough) take_generation(node, now, out);
     return;
   }
-  const Generation of_last = vote.log_generation();
   if (std::tie(best_.generation, best_.last) < std::tie(of_last, vote.last_lsn))
     best_ = {voter, vote.last_lsn, of_last};
   has_won_ = is_enough;

@@ -45,10 +45,10 @@ void Doubt::remind_later(Time now, Deadlines& deadlines) const {
   deadlines.set(DeadlineName::doubt, now + (unheard_ != 0 ? peer_silence_ : kUsualRepair));
 }
 
-void Doubt::fall_behind(NodeId leader, Lsn last, Effects& out) {
+void Doubt::fall_behind(NodeId source, Lsn last, Effects& out) {
   if (loss_.lacks_records()) return;
   loss_.is_behind = awaits_mark_ = has_seen_records_ = has_seen_generation_ = true;
-  out.note(FactKind::fell_behind, leader, last);
+  out.note(FactKind::fell_behind, source, last);
 }
 
 void Doubt::end(DoubtEnd why, Deadlines& deadlines, Effects& out) {

@@ -47,8 +47,8 @@ class Doubt {
   void connected(Time now, const PeerConnected& event, Deadlines& deadlines, Effects& out);
   // Sets DeadlineName::doubt, at which the node reports wait().
   void remind_later(Time now, Deadlines& deadlines) const;
-  // The leader has records up to `last`, which this node lacks. Does nothing if it knows that.
-  void fall_behind(NodeId leader, Lsn last, Effects& out);
+  // `source` has records up to `last`, which this node lacks. Does nothing if it knows that.
+  void fall_behind(NodeId source, Lsn last, Effects& out);
   // Does nothing unless the doubt lasts.
   void end(DoubtEnd why, Deadlines& deadlines, Effects& out);
 

@@ -82,6 +82,36 @@ TEST_CASE("doubt: whenever the next disks go, the leader has all writes or waits
   CHECK(waits >= 10);
 }
 
+TEST_CASE("doubt: a leader's own fragment does not pass for the whole log either") {
+  int waits = 0;
+  for (int rounds = 0; rounds < kMostRounds; ++rounds) {
+    for (const bool restarts : {false, true}) {
+      CAPTURE(rounds);
+      CAPTURE(restarts);
+      Written c(2);
+      c.replace(1, rounds);
+      const bool has_copied = !c.leader().log().empty();
+      c.keep_away(2).keep_away(3).kill(2).kill(3);
+      if (restarts) c.kill(1).node(1).start();
+      c.replace(2, 0).replace(3, 0).let_back(2).let_back(3).connect_all();
+      if (has_copied && c.leader().node().is_serving()) CHECK(c.leader().log() == "1 2 3 4 5");
+      CHECK(c.leader().node().is_serving() != c.leader().tells(kRescue));
+      waits += c.leader().tells(kRescue) ? 1 : 0;
+    }
+  }
+  CHECK(waits >= 10);
+}
+
+TEST_CASE("doubt: a leader copies nothing before its mark says that it is catching up") {
+  Written c(2);
+  c.hold_sync(1);
+  c.replace(1, kMostRounds);
+  CHECK(c.leader().file().empty());
+  c.hold_sync(1, false).connect_all();
+  CHECK(c.leader().log() == "1 2 3 4 5");
+  CHECK_FALSE(c.is_loading(1));
+}
+
 TEST_CASE("doubt: fragments do not truncate the good copy of a follower that was away") {
   Written c(4);
   c.keep_away(5);
@@ -149,6 +179,21 @@ TEST_CASE("doubt: nodes that are catching up elect nobody with their fragments")
       CHECK(c.node(leader).tells(
           "has not recovered its log yet: waits for enough members with intact logs"));
     }
+  }
+}
+
+TEST_CASE("doubt: a node with an unknown loss leaves the election to one with a better log") {
+  Council c(3, [](NodeConfig& config) { config.election = ElectionRule::adopt; });
+  const std::uint32_t first = c.start().elect();
+  c.request(first, "set k v");
+  for (int turn = 0; turn < 12; ++turn) {
+    const auto emptied = static_cast<std::uint32_t>(turn % 3 + 1);
+    for (const std::uint32_t id : {1U, 2U, 3U}) c.crash(id);
+    c.node(emptied).replace_disk();
+    const std::uint32_t leader = c.start().elect();
+    CHECK(leader != 0);
+    CHECK(leader != emptied);
+    c.pass(1000);
   }
 }
 

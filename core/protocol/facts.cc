@@ -122,7 +122,7 @@ std::string foreign_text(const Fact& fact) {
 }
 
 std::string doubt_text(TailLoss loss, bool is_behind, Lsn last) {
-  if (is_behind) return "is still catching up: its leader had more records";
+  if (is_behind) return "is still catching up: another member had more records";
   const std::string log = last.is_none() ? "its log" : "its log after " + lsn_text(last);
   if (loss == TailLoss::certain) return "has lost " + log + ": recovers it from the other members";
   if (last.is_none()) return "has no records: asks the other members whether they have any";

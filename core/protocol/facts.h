@@ -83,7 +83,7 @@ enum class FactKind : std::uint8_t {
   commit_disputed,     // peer, lsn: a committed record that it would replace
   other_addresses,     // peer: who it says it is; its roster differs (env/roster.h)
   covered_break,       // lsn: of the snapshot that covers it, a: its offset
-  fell_behind,         // peer: the leader, lsn: a record of the leader that it lacks
+  fell_behind,         // peer: whose log it copies, lsn: a record there that it lacks
   kind_count,          // not a fact: how many there are
 };
 

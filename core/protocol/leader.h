@@ -54,9 +54,10 @@ class Leader {
   }
   // Is our snapshot on its way to a follower, or, before we serve, another's to us?
   Transfer transfer() const;
+  // Does nothing unless a fixed leader is restoring its log.
+  void continue_restore(NodeState& node, Time now, Effects& out);
 
  private:
-  void continue_restore(NodeState& node, Time now, Effects& out);
   void begin_generation(NodeState& node, Time now, Effects& out);
   void overtake(NodeState& node, Generation generation, Effects& out);
   void take_office(NodeState& node, Time now, Effects& out);

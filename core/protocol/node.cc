@@ -164,8 +164,13 @@ void Node::on(Time now, const PeerGone& event, Effects& out) {
 }
 
 void Node::mark_stored(Time now, Effects& out) {
-  if (state_.must_store_mark()) std::get<Follower>(role_).mark_stored(state_, now, out);
+  const bool has_waited = state_.must_store_mark();
   state_.doubt.mark_stored();
+  if (!has_waited) return;
+  if (auto* leader = std::get_if<Leader>(&role_))
+    leader->continue_restore(state_, now, out);
+  else
+    std::get<Follower>(role_).mark_stored(state_, now, out);
 }
 
 void Node::on(Time, const SyncFailed&, Effects& out) {

@@ -90,14 +90,14 @@ struct NodeState {
     const Generation least(doubt.loss().is_behind ? 1 : 0);
     return {std::max(log.wal().generation_at(log.durable()), least), log.durable()};
   }
-  // Whether it must take nothing from its leader yet: after a kill, a mark that knows of no leader
+  // Whether it must copy nothing yet: after a kill, a mark that does not say that it is catching up
   // would let the first records pass for the whole log.
   bool must_store_mark() const {
     return doubt.awaits_mark() && doubt.lasts() && !planted(Bug::copies_before_its_mark);
   }
-  // Call it when the leader turns out to have records up to `last`, which this node lacks.
-  void fall_behind(NodeId leader, Lsn last, Effects& out) {
-    if (!planted(Bug::fragment_passes_for_whole)) doubt.fall_behind(leader, last, out);
+  // Call it before the node copies the records up to `last` that it lacks, and `source` has.
+  void fall_behind(NodeId source, Lsn last, Effects& out) {
+    if (!planted(Bug::fragment_passes_for_whole)) doubt.fall_behind(source, last, out);
   }
   // Whether it may have forgotten a newer generation, and so must not back a leader.
   bool awaits_hellos() const {

@@ -27,6 +27,8 @@ bool Restore::has_heard_enough(const NodeState& node, const std::vector<Progress
   }
   if (heard < acks) return false;  // it could not serve anyway
   if (!node.doubt.lasts()) return true;
+  // It has begun to copy a better log, and only new disks are left.
+  if (node.doubt.loss().is_behind && sound == blank) return false;
   const int all = node.config.followers(), witnesses = all - acks + 1;
   // What is left of a corrupted log may be the only copy of what a blank follower had.
   if (heard == all) return sound - (best_rest > best_sound ? blank : 0) >= witnesses;
@@ -65,7 +67,8 @@ bool Restore::proceed(NodeState& node, Time now, const std::vector<Progress>& fo
   }
   const Wal& wal = node.log.wal();
   if (best == nullptr || !is_ahead(*best, node)) return true;
-  if (source_ == best->node) return false;
+  if (node.doubt.lasts()) node.fall_behind(best->node, best->hello_last, out);
+  if (source_ == best->node || node.must_store_mark()) return false;
   source_ = best->node;
   agreed_ = false;
   ask(node, now, wal.last_of_generation(best->hello_generation, best->hello_last), out);

@@ -51,7 +51,7 @@ class AlwaysHearsSoundPeers : public Diagnostic {
   }
   // A fixed leader's follower connects again, once, when its mark says that it is catching up.
   void on(const event::Decided<FactKind::fell_behind>& fact) {
-    if (evidence().is(kFixedLeader)) reconnects_ |= bit(fact.node);
+    if (evidence().is(kFixedLeader) && fact.node != kLeader) reconnects_ |= bit(fact.node);
   }
   void on(const event::Decided<FactKind::peer_gone>& fact) {
     gone_[fact.node] |= unexplained_[fact.node] & bit(fact.peer);

@@ -1,9 +1,10 @@
-// Watches a node in doubt that copies a leader's log. Its fragment does harm only if the whole logs
+// Watches a node in doubt that copies another's log. Its fragment does harm only if the whole logs
 // are lost before the copy is done, which is beyond the fault budget. So each step is checked.
 //
 // S36: A node with an unknown loss takes no record from a leader that has committed more than the
 // node has, before its mark says that it is catching up. Until it has those records, it vouches for
-// no log and gives no vote, also after a restart.
+// no log and gives no vote, also after a restart. A leader with such a loss likewise copies no
+// record from a follower.
 #pragma once
 
 #include <algorithm>
@@ -29,7 +30,10 @@ class AlwaysKnowsItsFragment : public Diagnostic {
 
   void on(const event::Appended& appended) {
     const DiskLog::Added& added = appended.added;
-    if (is_data(added.op) && added.record->lsn <= copies_[appended.node].told) [[unlikely]]
+    if (!is_data(added.op)) return;
+    const bool is_restored =
+        appended.writing != Ledger::Writing::first && appended.node == evidence().leader();
+    if (is_restored || added.record->lsn <= copies_[appended.node].told) [[unlikely]]
       copied(appended.node, added.record->lsn);
   }
   void on(const event::TurnOver& turn) {
@@ -46,8 +50,8 @@ class AlwaysKnowsItsFragment : public Diagnostic {
 
   [[gnu::noinline]] void copied(NodeId node, Lsn lsn) {
     const Node* running = running_on(node);
-    if (running == nullptr || !running->doubt().lasts() || running->leads()) return;
-    copies_[node].lacked = copies_[node].told.value_or(lsn);
+    if (running == nullptr || !running->doubt().lasts()) return;
+    if (!running->leads()) copies_[node].lacked = copies_[node].told.value_or(lsn);
     if (!evidence().servers->folder(node).mark().loss.lacks_records())
       near_miss("{} has copied {} of a longer log, but its mark would let that pass for the whole",
                 node, lsn);

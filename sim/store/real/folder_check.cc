@@ -156,7 +156,7 @@ class FolderReading {
           "The member has not yet recovered the records that it lost earlier.");
     if (mark_.loss.is_behind)
       add("catching_up", FolderVerdict::undecided,
-          "The member is catching up: it has not yet copied all records of its leader.");
+          "The member is catching up: it has not yet copied all records that it lacks.");
     else if (mark_.loss.records == TailLoss::unknown && !check_.contents->last.is_none())
       add("missing_mark", FolderVerdict::undecided,
           "The member has started without an exact file `durable`, and has not yet caught up.");
