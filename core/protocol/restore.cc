@@ -27,8 +27,10 @@ bool Restore::has_heard_enough(const NodeState& node, const std::vector<Progress
   }
   if (heard < acks) return false;  // it could not serve anyway
   if (!node.doubt.lasts()) return true;
-  // It has begun to copy a better log, and only new disks are left.
-  if (node.doubt.loss().is_behind && sound == blank) return false;
+  // Records are written only after followers have joined, so all whole ones have new disks.
+  const Loss& loss = node.doubt.loss();
+  const bool had_records = loss.is_behind || !node.log.last().is_none();
+  if (loss.lacks_records() && had_records && sound == blank) return false;
   const int all = node.config.followers(), witnesses = all - acks + 1;
   // What is left of a corrupted log may be the only copy of what a blank follower had.
   if (heard == all) return sound - (best_rest > best_sound ? blank : 0) >= witnesses;
