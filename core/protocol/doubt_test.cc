@@ -102,6 +102,16 @@ TEST_CASE("doubt: a leader's own fragment does not pass for the whole log either
   CHECK(waits >= 10);
 }
 
+TEST_CASE("doubt: a corrupted leader does not begin with followers that all have new disks") {
+  Written c(2);
+  c.kill(1).kill(2).kill(3);
+  c.node(1).file().back() ^= 1;
+  c.node(1).start();
+  c.replace(2, 0).replace(3, 0).connect_all();
+  CHECK_FALSE(c.leader().node().is_serving());
+  CHECK(c.leader().tells(kRescue));
+}
+
 TEST_CASE("doubt: a leader copies nothing before its mark says that it is catching up") {
   Written c(2);
   c.hold_sync(1);
@@ -207,6 +217,19 @@ TEST_CASE("doubt: records that a leader commits after they have met leave no nod
   node.says(1, Ship{Lsn(1), Generation(1), Lsn(), Lsn(3), Lsn(3), 0});
   CHECK_FALSE(node.node().hello().restoring);
   CHECK_FALSE(node.sync().sync().node().is_loading());
+}
+
+TEST_CASE("doubt: a client's record in a log shows a commit, although its leader knows none") {
+  for (const std::uint64_t earlier_records : {1U, 2U}) {
+    NodeConfig config = config_of(3, 2);
+    config.profile = Profile::replicated_log;
+    Stage node(config);
+    node.replace_disk();
+    node.start().hello(1, "0", 2).hello(2, "0", 2).sync();
+    const Lsn start(earlier_records);
+    node.says(1, Ship{start, Generation(1), start, Lsn(), start.next(), 0});
+    CHECK(node.node().hello().restoring == (earlier_records == 2));
+  }
 }
 
 TEST_CASE("doubt: a corrupted node names the absent member whose log it needs") {

@@ -17,6 +17,14 @@ bool is_from_serving_leader(const NodeState& node, const Ship& ship) {
   return ship.high_water_mark >= needed && !ship.high_water_mark.is_none();
 }
 
+// Returns up to where a node with an empty log must assume that records are committed. After a
+// restart of all nodes the leader knows of no commit. But each generation begins with only one
+// entry of its own, and takes a client's record only once that entry is committed.
+Lsn assumed_commit(const Ship& ship, Generation generation) {
+  const bool has_clients_record = ship.generation_start.value() >= generation.value();
+  return std::max(ship.high_water_mark, has_clients_record ? ship.generation_start : Lsn());
+}
+
 // Whether the log has a record of another generation at this one's LSN.
 bool conflicts_with(const Wal& wal, const RecordView& record) {
   return record.lsn > wal.base() && record.lsn <= wal.last_lsn() &&
@@ -116,7 +124,11 @@ void Follower::other_message(NodeState& node, Time now, const PeerSaid& event, E
 void Follower::shipped(NodeState& node, Time now, const PeerSaid& event, const Ship& ship,
                        Effects& out) {
   if (node.config.elects()) follow(node, now, event.peer, out);
-  if (node.doubt.lasts() && !may_take(node, event.peer, ship.high_water_mark, out)) return;
+  if (node.doubt.lasts()) [[unlikely]] {
+    const Lsn committed = node.log.last().is_none() ? assumed_commit(ship, event.message.generation)
+                                                    : ship.high_water_mark;
+    if (!may_take(node, event.peer, committed, out)) return;
+  }
   if (!node.config.elects() && !in_generation(node, event.peer, event.message.generation, out))
     return out.hang_up(event.peer);
   ship_came_ = now;
