@@ -124,6 +124,12 @@ TEST_CASE_FIXTURE(DataFolder, "check folder: a loss that an earlier start has no
   }
 }
 
+TEST_CASE_FIXTURE(DataFolder, "check folder: a member that is still empty is catching up") {
+  std::filesystem::resize_file(std::filesystem::path(folder) / "log", 0);
+  DurableMark(folder).store({ByteCount(), {TailLoss::unknown, true}});
+  CHECK(check() == "4 catching_up");
+}
+
 TEST_CASE_FIXTURE(DataFolder, "check folder: each file that is damaged, gone or newer is named") {
   for (const auto& [command, result] : {std::pair{"echo >>member", "1 damaged_member"},
                                         {"echo >durable", "1 damaged_mark"},

@@ -154,10 +154,11 @@ class FolderReading {
     else if (found.loss.records == TailLoss::certain)
       add("unfinished_repair", FolderVerdict::damaged,
           "The member has not yet recovered the records that it lost earlier.");
-    if (mark_.loss.is_behind)
+    const bool is_unknown = mark_.loss.records == TailLoss::unknown;
+    if (mark_.loss.is_behind || (is_unknown && check_.contents->last.is_none()))
       add("catching_up", FolderVerdict::undecided,
-          "The member is catching up: it has not yet copied all records that it lacks.");
-    else if (mark_.loss.records == TailLoss::unknown && !check_.contents->last.is_none())
+          "The member is catching up: it may not have all records of its cluster yet.");
+    else if (is_unknown)
       add("missing_mark", FolderVerdict::undecided,
           "The member has started without an exact file `durable`, and has not yet caught up.");
     if (found.torn() && !found.is_corrupt && !is_broken_within)
