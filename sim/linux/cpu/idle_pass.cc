@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <cstring>
+#include <ranges>
 
 #include "sim/linux/cpu/memory_operand.h"
 #include "sim/linux/cpu/space.h"
@@ -80,6 +81,10 @@ std::vector<Address> IdlePass::changed_words(const Space& space) const {
   for (const auto& [at, word] : words_)
     if (word_at(space, at) != word) changed.push_back(at);
   return changed;
+}
+
+std::vector<Address> IdlePass::used_words() const {
+  return std::ranges::to<std::vector>(std::views::keys(words_));
 }
 
 }  // namespace quorate::sim::program

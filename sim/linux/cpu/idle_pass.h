@@ -29,6 +29,7 @@ class IdlePass {
   bool has_same_registers(const Registers& registers) const;
   bool has_same_memory(const Space& space) const;
   std::vector<Address> changed_words(const Space& space) const;
+  std::vector<Address> used_words() const;  // in ascending order
 
  private:
   void add_memory(const Space& space, Address at, std::uint64_t size);

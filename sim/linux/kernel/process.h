@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "sim/harness/world/program_cost.h"
+#include "sim/linux/cpu/loop_wait.h"
 #include "sim/linux/cpu/space.h"
 #include "sim/linux/interface/command_id.h"
 #include "sim/linux/interface/stack.h"
@@ -99,10 +100,10 @@ struct Thread {
   Registers registers;
   Idleness idleness;
   Duration skipped;         // the time spent in naps that the trace does not show yet
-  Address loop = 0;         // the loop in which it has waited since its last call (cpu/loops.h)
   bool has_looped = false;  // it has been in a CountingLoop since its last call
   bool has_spun = false;    // its last slice has ended in a loop, at a PAUSE or at sched_yield()
   std::shared_ptr<const IdlePass> idle_pass;  // that slice, if it has changed nothing
+  std::optional<LoopWait> loop;               // it has waited in one since its last call
   std::optional<std::string> name;            // nullopt: the name of its process
   int nice = 0;  // this and `processors` are only kept for the program to read
   std::uint8_t processors = 0b11;

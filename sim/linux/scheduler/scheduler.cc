@@ -153,7 +153,7 @@ class Turn {
     for (Thread* const listed : machine_.all_threads()) {
       Thread& thread = *listed;
       if (thread.state == ThreadState::waits || thread.state == ThreadState::naps) {
-        if (thread.state == ThreadState::naps && thread.idle_pass) wake_unless_idle(thread);
+        if (thread.state == ThreadState::naps) wake_unless_idle(thread);
         const Wait& wait = thread.wait;
         if (!(has_news && wait.wants_news) && wait.deadline > now_) {
           const bool can_wait = wait.is_sleep && dozes(thread) && kernel_.timing().may_skip_time();
@@ -238,6 +238,7 @@ class Turn {
     // Once a process has a second thread, it has mostly loaded its libraries.
     while (process.shared_loops_seen < kernel_.shared_loops.size() && thread.id != thread.pid)
       adopt_loop(process, kernel_.shared_loops[process.shared_loops_seen++]);
+    const bool was_in_loop = thread.loop.has_value();
     SpinWatch spins(kernel_, machine_, process, thread);
     ClockReadings clock = clock_readings(kernel_, machine_, static_cast<std::int64_t>(readings));
     const std::int64_t first_ns = clock.next_ns;
@@ -268,7 +269,7 @@ class Turn {
     if (computing) now_ = now_ + computing->spent();
     if (stop.kind == Stop::Kind::call) {
       thread.state = ThreadState::calls;
-      thread.loop = 0;
+      thread.loop.reset();
       thread.has_looped = false;
       ++process.cost->calls;
       if (!kernel_.named_holds.empty()) note_meanwhile(kernel_, machine_, thread);
@@ -277,7 +278,7 @@ class Turn {
     } else if (stop.kind == Stop::Kind::fault) {
       take_fault(process, thread, stop);
     } else {
-      take_loop(process, thread, stop);
+      take_loop(process, thread, stop, was_in_loop);
     }
   }
 
@@ -298,10 +299,10 @@ class Turn {
     nap(thread, spend_microsecond(thread, thread.has_spun ? Activity::pause : Activity::poll));
   }
 
-  void take_loop(Process& process, Thread& thread, const Stop& stop) {
+  void take_loop(Process& process, Thread& thread, const Stop& stop, bool was_in_loop) {
     const auto is_alive = [](const auto& one) { return one.second.state != ThreadState::ended; };
     const bool is_counting = std::ranges::contains(process.counting_loops, thread.registers.rip);
-    if ((thread.loop == 0 && !is_counting && process.pending.empty() &&
+    if ((!was_in_loop && !is_counting && process.pending.empty() &&
          machine_.next_timer_at == Time::never() &&
          std::ranges::count_if(machine_.threads, is_alive) == 1) ||
         (is_counting && std::exchange(thread.has_looped, true) &&
@@ -312,7 +313,6 @@ class Turn {
         throw_spins(machine_, process, thread);
       throw CountingLoop{kernel_.slices, stop.address};
     }
-    if (!is_counting) thread.loop = thread.registers.rip;
     const Duration length = spend_microsecond(thread, Activity::loop);
     deliver_signals(kernel_, machine_, thread);
     nap(thread, length, !is_counting);
@@ -399,7 +399,8 @@ class Turn {
   }
 
   void wake_unless_idle(Thread& thread) const {
-    if (!is_still_idle(machine_.processes.at(thread.pid), thread))
+    if ((thread.idle_pass || thread.loop) &&
+        !is_still_idle(machine_.processes.at(thread.pid), thread))
       thread.wait.deadline = std::min(thread.wait.deadline, now_);
   }
 

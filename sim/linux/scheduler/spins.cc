@@ -41,6 +41,7 @@ void SpinWatch::begin() {
     return loop.credit <= 0 || !is_in_place(*process_.space, loop);
   });
   list_breakpoints();
+  if (thread_.loop) thread_.loop->resume(*process_.space, thread_.registers);
   // Another machine may store to a shared file, and this one would get no turn.
   if (thread_.has_spun && !machine_.disk.has_shared_files() &&
       thread_.idleness.begins_check(kernel_.now()))
@@ -53,11 +54,11 @@ void SpinWatch::list_breakpoints() {
     if (at != 0 && !std::ranges::contains(breakpoints_, at)) breakpoints_.push_back(at);
   };
   for (const FamiliarLoop& loop : process_.familiar_loops) add(loop.at);
-  add(thread_.loop);
+  add(threads_loop());
 }
 
-bool SpinWatch::is_threads_loop(Address at) const {
-  return at == thread_.loop || std::ranges::contains(process_.counting_loops, at);
+Address SpinWatch::threads_loop() const {
+  return thread_.loop && !thread_.loop->is_in_doubt ? thread_.loop->at() : 0;
 }
 
 Stop SpinWatch::run(ClockReadings& clock) {
@@ -66,10 +67,16 @@ Stop SpinWatch::run(ClockReadings& clock) {
                             : run_within_limit(kernel_, machine_, process_, thread_.registers,
                                                clock, breakpoints_);
     const Address at = thread_.registers.rip;
-    if (stop.kind != Stop::Kind::loops || is_threads_loop(at)) return stop;
+    if (stop.kind != Stop::Kind::loops || std::ranges::contains(process_.counting_loops, at))
+      return stop;
+    if (at == threads_loop()) {
+      if (still_waits()) return stop;
+      continue;
+    }
     const auto familiar = std::ranges::find(process_.familiar_loops, at, &FamiliarLoop::at);
     if (familiar == process_.familiar_loops.end()) {
       remember(at);
+      wait_in(at);
       return stop;
     }
     if (spins_in(*familiar)) return stop;
@@ -82,13 +89,37 @@ Stop SpinWatch::run_or_follow(ClockReadings& clock) {
       process_.space->follow(registers, clock, breakpoints_, *pass_);
   if (followed && followed->kind != Stop::Kind::fault) return *followed;
   const Address before = registers.rip;
-  if (!followed) forget(checked_loop_);
+  if (!followed) {
+    if (checked_loop_ != 0 && checked_loop_ == threads_loop()) thread_.loop->fail_check(*pass_);
+    forget(checked_loop_);
+  }
   // The thread repeats a fault, which may be a PAUSE or a switch point.
   const Stop stop = run_within_limit(kernel_, machine_, process_, registers, clock, breakpoints_);
   const bool has_stayed = registers.rip == before &&
                           (stop.kind == Stop::Kind::fault || stop.kind == Stop::Kind::switch_point);
   if (!followed || !has_stayed) pass_.reset();
   return stop;
+}
+
+bool SpinWatch::still_waits() {
+  const Registers& registers = thread_.registers;
+  LoopWait& wait = *thread_.loop;
+  const Address at = wait.at();
+  const bool repeats = wait.arrive(*process_.space, registers);
+  if (pass_ && checked_loop_ == at) {
+    if (!wait.is_at_end_of_check()) return false;
+    if (wait.end_check(*std::exchange(pass_, nullptr), *process_.space, registers)) return true;
+    if (wait.is_in_doubt) forget(at);
+  } else if (repeats) {
+    if (pass_ || !wait.begins_check()) return true;
+    pass_ = std::make_unique<IdlePass>(registers);
+    checked_loop_ = at;
+  } else if (wait.is_over()) {
+    thread_.loop.reset();
+    thread_.idleness.nap_after(Activity::progress, kernel_.now());
+    forget(at);
+  }
+  return false;
 }
 
 // Only a pass after two arrivals that look the same is worth following.
@@ -100,6 +131,7 @@ bool SpinWatch::spins_in(FamiliarLoop& loop) {
     const std::vector<Address> changed = pass->changed_words(space);
     if (changed.empty() && pass->has_same_registers(registers)) {
       loop.credit = kFullCredit;
+      wait_in(loop.at).end_check(*pass, space, registers);
       return true;
     }
     for (const Address word : changed)
@@ -114,6 +146,12 @@ bool SpinWatch::spins_in(FamiliarLoop& loop) {
     checked_loop_ = loop.at;
   }
   return false;
+}
+
+LoopWait& SpinWatch::wait_in(Address at) {
+  if (!thread_.loop || thread_.loop->at() != at) thread_.loop.emplace(at);
+  thread_.loop->is_in_doubt = false;
+  return *thread_.loop;
 }
 
 void SpinWatch::remember(Address at) {
@@ -148,6 +186,7 @@ void SpinWatch::finish(const Stop& stop) {
 }
 
 bool is_still_idle(const Process& process, const Thread& thread) {
+  if (!thread.idle_pass) return !thread.loop->may_have_work(*process.space, thread.registers);
   return thread.pending.empty() && process.pending.empty() &&
          thread.idle_pass->has_same_registers(thread.registers) &&
          thread.idle_pass->has_same_memory(*process.space);

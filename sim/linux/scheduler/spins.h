@@ -6,6 +6,8 @@
 // A thread that has spun for long gets a check of one pass, which ends at its loop's breakpoint, at
 // a PAUSE, or at sched_yield(). If the pass changes nothing, the thread need not run until the
 // memory that it has used changes, or a signal comes.
+//
+// A thread that works in the loop in which it has waited does not nap (cpu/loop_wait.h).
 #pragma once
 
 #include "sim/linux/cpu/idle_pass.h"
@@ -18,7 +20,7 @@ class SpinWatch {
  public:
   SpinWatch(const Kernel& kernel, const Machine& machine, Process& process, Thread& thread)
       : kernel_(kernel), machine_(machine), process_(process), thread_(thread) {
-    if (thread.has_spun || thread.loop != 0 || !process.counting_loops.empty() ||
+    if (thread.has_spun || thread.loop || !process.counting_loops.empty() ||
         !process.familiar_loops.empty())
       begin();
   }
@@ -31,9 +33,11 @@ class SpinWatch {
  private:
   void begin();
   void list_breakpoints();
-  bool is_threads_loop(Address at) const;
+  Address threads_loop() const;
   Stop run_or_follow(ClockReadings& clock);
+  bool still_waits();
   bool spins_in(FamiliarLoop& loop);
+  LoopWait& wait_in(Address at);
   void remember(Address at);
   void forget(Address at);
 
@@ -44,11 +48,10 @@ class SpinWatch {
   std::vector<Address> breakpoints_;
   std::map<Address, std::uint64_t> arrivals_;  // a digest of the last one at each familiar loop
   std::unique_ptr<IdlePass> pass_;             // the pass that is being followed
-  Address checked_loop_ =
-      0;  // the familiar loop at which `pass_` began; 0: it began with the slice
+  Address checked_loop_ = 0;  // the loop at which `pass_` began; 0: it began with the slice
 };
 
-// Returns whether the thread's next pass would change nothing. Requires Thread::idle_pass.
+// Returns whether the thread may go on napping. Requires Thread::idle_pass or Thread::loop.
 bool is_still_idle(const Process& process, const Thread& thread);
 
 }  // namespace quorate::sim::program

@@ -97,6 +97,98 @@ TEST_CASE_FIXTURE(Spins, "spins: a loop that makes progress keeps its pace") {
   CHECK(output() == "1");
 }
 
+TEST_CASE_FIXTURE(Spins, "spins: threads that have waited for a turn then count at full speed") {
+  for (const std::string flags : {"-O0", "-O2"}) {
+    CAPTURE(flags);
+    build(R"(
+      pthread_mutex_t lock;
+      long count;
+      void* work(void* me) {
+        for (int is_done = 0; !is_done; pthread_mutex_unlock(&lock)) {
+          pthread_mutex_lock(&lock);
+          is_done = count == 100000;
+          if (!is_done && (count > 1 || count == (long)me)) ++count;
+        }
+      }
+      int main(void) {
+        pthread_t other;
+        pthread_create(&other, 0, work, 0), work((void*)1), pthread_join(other, 0);
+      })",
+          flags);
+    CHECK_MESSAGE(run("$Q test --jobs 1 --seeds 8 --time-limit 2s -- ./node") == 0, out, err);
+  }
+}
+
+// Each loop begins with the same pass, which uses nothing that its work changes.
+TEST_CASE_FIXTURE(Spins, "spins: work ends a wait, whatever it changes") {
+  for (const std::string work :
+       {"subq $256, %0; jne 1b",    // other memory
+        "sub $256, %%rdx; jne 1b",  // a register
+        "movq %%rdx, %%xmm1; paddq %%xmm1, %%xmm0; movq %%xmm0, %%rax; shr $39, %%rax; "
+        "mov $0, %%eax; je 1b",                       // a vector register
+        "fld1; fstp %%st; subq $256, %0; jne 1b"}) {  // no check can follow it
+    CAPTURE(work);
+    build(R"(
+      volatile long began;
+      void* start(void* unused) { usleep(100000), began = now_us(), pause(); }
+      int main(void) {
+        static long left = 20000 * 256;
+        long step = left;
+        pthread_t other;
+        pthread_create(&other, 0, start, 0);
+        asm volatile("pxor %%xmm0, %%xmm0; 1: cmpq $0, %2; je 1b;)" +
+          work + R"("
+                     : "+m"(left), "+d"(step) : "m"(began) : "rax", "xmm0", "xmm1");
+        printf("%d", now_us() - began < 2500);
+      })");
+    CHECK(output() == "1");
+  }
+}
+
+TEST_CASE_FIXTURE(Spins, "spins: two threads that take turns do not sleep through them") {
+  build(R"(
+    volatile long ball;
+    void* play(void* side) {
+      while (ball < 2000)
+        if (ball % 2 == (long)side) ++ball;
+    }
+    int main(void) {
+      pthread_t other;
+      const long began = now_us();
+      pthread_create(&other, 0, play, 0), play((void*)1);
+      printf("%d", now_us() - began < 50000);
+    })");
+  CHECK(output() == "1");
+}
+
+// A loop that is mistaken for work loses its breakpoint, and is then found again.
+TEST_CASE_FIXTURE(Spins, "spins: a loop that only seems to work keeps its breakpoint") {
+  for (const auto& [pass, most_finds] :
+       {std::pair{"for (volatile int pause = 0; pause < 5; ++pause);", 1},
+        {"nth = (nth + 1) % 4;", 1},
+        {"copy = ticks;", 1},
+        {"if (copy < ticks) ++copy;", 1},
+        {R"(asm volatile("fld1; fstp %st");)", 3}}) {
+    CAPTURE(pass);
+    build(R"(
+      volatile long ticks, copy, nth;
+      void* tick(void* unused) { for (;;) usleep(1000), ++ticks; }
+      int main(void) {
+        pthread_t other;
+        pthread_create(&other, 0, tick, 0);
+        while (ticks < 400) {)" +
+          std::string(pass) + R"(}
+        dprintf(1, "all done\n"), pause();
+      })");
+    write("system.json", R"({"nodes": 1, "run": "./node", "finally": "sleep 1"})");
+    REQUIRE_MESSAGE(run("$Q replay calm system.json --trace >trace") == 0, err);
+    CHECK(run("grep 'all done' trace") == 0);
+    REQUIRE(run("grep -c 'is found to wait in a loop' trace") == 0);
+    CHECK(std::stoi(out) <= most_finds);
+    CHECK(run("$Q replay calm system.json --trace --isolate | cmp - trace") == 0);
+  }
+}
+
 TEST_CASE_FIXTURE(Spins, "spins: a loop is found once, however often threads wait in it") {
   build(R"(
     volatile long turn, work;
