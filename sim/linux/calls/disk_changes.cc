@@ -8,8 +8,8 @@
 #include <algorithm>
 #include <bit>
 
-#include "sim/linux/calls/mapping.h"
 #include "sim/linux/interface/machine_paths.h"
+#include "sim/linux/kernel/mappings.h"
 #include "sim/linux/kernel/watches.h"
 #include "sim/support/text/words.h"
 
@@ -19,19 +19,10 @@ namespace {
 
 constexpr std::uint64_t kLargestFile = std::uint64_t{1} << 44;
 
-bool is_mapped_for_stores(const Machine& machine, InodeId file) {
-  const auto takes_stores = [file](const auto& entry) {
-    return entry.second.shared == kSharedFile + file && (entry.second.protection & PROT_WRITE) != 0;
-  };
-  return std::ranges::any_of(machine.processes, [&](const auto& entry) {
-    return entry.second.space && std::ranges::any_of(entry.second.space->regions(), takes_stores);
-  });
-}
-
 // A store of the same bytes makes a page dirty again, and nobody sees it. So a file that can get
 // stores stays dirty.
 void fail_sync(Machine& machine, const FileSystem::Mark& mark) {
-  if (!is_mapped_for_stores(machine, mark.file)) machine.disk.fail_sync(mark);
+  if (!is_mapped(machine, mark.file, {}, PROT_WRITE)) machine.disk.fail_sync(mark);
   Inode& inode = machine.disk.edit(mark.file);
   inode.untold.insert({mark.opened_as, inode.mapped_by});
   for (const auto& [number, file] : machine.files)
@@ -141,6 +132,9 @@ void note_write(Machine& machine, InodeId file) {
   machine.has_data = !is_scratch;
 }
 
+// Linux takes this time from a clock that ticks every 1 to 4 ms. Here it is exact, because
+// computing takes no time: with ticks, two writes with 100 ms of work between them would get the
+// same time.
 void touch(Call& call, InodeId file) {
   call.disk.edit(file).modified_ns =
       call.clock_ns(CLOCK_REALTIME) - call.kernel.settings.epoch_seconds * 1'000'000'000;

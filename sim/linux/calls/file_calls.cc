@@ -17,6 +17,7 @@
 #include "sim/linux/calls/generated_files.h"
 #include "sim/linux/calls/python_folder.h"
 #include "sim/linux/calls/table.h"
+#include "sim/linux/kernel/mappings.h"
 #include "sim/linux/kernel/watches.h"
 
 namespace quorate::sim::program {
@@ -187,6 +188,18 @@ timespec time_of_installed(const Call& call, const InstalledFile& file) {
   return {latest, std::min<std::int64_t>(file.modified_s - latest, 999'999'999)};
 }
 
+// To find the stores of a mapping takes long, so a file that can get more of them has no holes.
+std::uint64_t allocated_bytes(const Call& call, InodeId id) {
+  if (const Inode& file = call.disk.at(id);
+      file.may_have_stores && file.extents.bytes_within() < file.data.size()) {
+    if (FileSystem::is_shared(id) || is_mapped(call.machine, id, {}, PROT_WRITE))
+      return file.data.size();
+    call.disk.collect_mapped_writes(id, call.now());
+    call.disk.edit(id).may_have_stores = false;
+  }
+  return call.disk.at(id).extents.bytes_within();
+}
+
 struct stat status_of(const Call& call, FileRef file) {
   struct stat status {};
   status.st_ino = number_of(call.disk, file);
@@ -205,11 +218,11 @@ struct stat status_of(const Call& call, FileRef file) {
     status.st_nlink = 1;
     status.st_atim = status.st_mtim = time_of_installed(call, *file.installed);
   } else {
+    const std::uint64_t allocated = allocated_bytes(call, file.inode);
     const Inode& inode = call.disk.at(file.inode);
     status.st_dev = FileSystem::is_shared(file.inode) ? 5 : inode.is_in_memory ? 4 : 2;
     status.st_rdev = device_of(call.disk, file.inode);
-    if (S_ISREG(inode.mode) && !inode.mirror)
-      status.st_blocks = static_cast<blkcnt_t>(page_up(inode.extents.bytes_within()) / 512);
+    if (S_ISREG(inode.mode)) status.st_blocks = static_cast<blkcnt_t>(page_up(allocated) / 512);
     status.st_nlink = inode.links;
     const std::int64_t epoch_ns = call.kernel.settings.epoch_seconds * 1'000'000'000;
     status.st_mtim = timespec_of(epoch_ns + inode.modified_ns);
@@ -463,9 +476,15 @@ long sys_fadvise(Call& call, int descriptor, long offset, long length, int advic
   const InodeId file = call.file_as<DiskFile>(descriptor, ESPIPE).file.inode;
   require(length >= 0, EINVAL);
   const auto begin = static_cast<std::uint64_t>(offset);
-  if (advice == POSIX_FADV_DONTNEED && file != 0)
-    call.disk.drop_failed_pages(file,
-                                {.begin = begin, .end = length == 0 ? UINT64_MAX : begin + length});
+  const std::uint64_t end = length == 0 ? UINT64_MAX : begin + length;
+  if (advice != POSIX_FADV_DONTNEED || file == 0 || call.disk.at(file).failed_pages.empty())
+    return 0;
+  // Linux keeps the pages that are dirty or mapped.
+  call.disk.collect_mapped_writes(file, call.now());
+  for (const std::uint64_t page : std::set(call.disk.at(file).failed_pages))
+    if (page >= begin && std::min(page + kPage, call.disk.at(file).data.size()) <= end &&
+        !is_mapped(call.machine, file, {.begin = page, .end = page + kPage}))
+      call.disk.drop_failed_page(file, page);
   return 0;
 }
 

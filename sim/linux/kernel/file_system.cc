@@ -209,11 +209,14 @@ void FileSystem::share(std::shared_ptr<SharedFiles> files, InodeId directory,
 
 // On the strict disk its name may come back beside the next file with that number. A mapped file
 // and a working directory may still be in use.
-void FileSystem::release(InodeId id) {
+void FileSystem::release(InodeId id, bool is_mapped) {
   if (is_shared(id)) return;  // another machine may have it open
   edit(id).extents = {};
   edit(id).is_released = true;
-  if (!is_strict && !at(id).mirror && !S_ISDIR(at(id).mode)) free_numbers_.insert(at(id).number);
+  if (is_mapped) return;
+  edit(id).mirror.reset();
+  edit(id).may_have_stores = false;
+  if (!is_strict && !S_ISDIR(at(id).mode)) free_numbers_.insert(at(id).number);
 }
 
 void FileSystem::link(InodeId directory, const std::string& name, InodeId id, Time now) {
@@ -527,17 +530,14 @@ void FileSystem::show_disk(InodeId id, std::uint64_t offset, std::span<char> byt
   }
 }
 
-// Linux keeps the pages that are mapped.
-void FileSystem::drop_failed_pages(InodeId id, Scope scope) {
-  if (at(id).mirror) return;
-  for (const std::uint64_t page : std::set(at(id).failed_pages)) {
-    const std::uint64_t end = std::min(page + kPage, at(id).data.size());
-    if (page < scope.begin || end > scope.end || page >= end) continue;
-    std::string bytes(end - page, '\0');
-    show_disk(id, page, bytes);
-    edit(id).data.write(page, bytes);
-    edit(id).failed_pages.erase(page);
-  }
+void FileSystem::drop_failed_page(InodeId id, std::uint64_t page) {
+  std::string bytes(std::clamp(at(id).data.size(), page, page + kPage) - page, '\0');
+  if (bytes.empty()) return;
+  show_disk(id, page, bytes);
+  Inode& file = edit(id);
+  file.data.write(page, bytes);
+  if (file.mirror) file.mirror->write(page, bytes);
+  file.failed_pages.erase(page);
 }
 
 void FileSystem::sync_all(Time now) {

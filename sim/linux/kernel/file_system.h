@@ -171,7 +171,7 @@ class FileSystem {
   InodeId create(std::uint32_t mode, InodeId directory = 0);
   // Frees the disk space and, where that is safe, the number of an inode. Requires that the inode
   // has no name and is not open.
-  void release(InodeId id);
+  void release(InodeId id, bool is_mapped = false);
   void link(InodeId directory, const std::string& name, InodeId id, Time now);
   void unlink(InodeId directory, const std::string& name, Time now);
   void rename(InodeId from, const std::string& old_name, InodeId to, const std::string& new_name,
@@ -222,6 +222,8 @@ class FileSystem {
   bool has_mirrors() const { return has_mirrors_; }
   // Records programs' stores to shared mappings as unsynced changes, subject to normal write-back.
   void collect_stores(Time stored_at);
+  // The same for one file.
+  void collect_mapped_writes(InodeId id, Time now);
   // Collects the stores, and frees the mirrors. Call it when no process is left.
   void drop_mirrors(Time stored_at);
   // Undoes what other copies of the file system have written to the mirrors. Requires that this
@@ -241,10 +243,10 @@ class FileSystem {
   // to the disk.
   void fail_sync(const Mark& up_to);
   // These two replace the pages of failed syncs by what the disk has. show_disk() does so in
-  // `bytes`, which were read from `offset`. drop_failed_pages() does so for all readers, as when
-  // the cache evicts the pages.
+  // `bytes`, which were read from `offset`. drop_failed_page() does so for all readers, as when
+  // the cache evicts the page at that offset.
   void show_disk(InodeId id, std::uint64_t offset, std::span<char> bytes) const;
-  void drop_failed_pages(InodeId id, Scope scope);
+  void drop_failed_page(InodeId id, std::uint64_t page);
   void sync_all(Time now);
   // Frees the memory of released files. Requires that all is synced, so that none can come back.
   void drop_released_contents();
@@ -284,7 +286,6 @@ class FileSystem {
   void add_to_journal(const Mark& data, Time now);
   void overtake_write_outs(const Mark& sync);
   void flush_drive(std::uint64_t up_to);
-  void collect_mapped_writes(InodeId id, Time now);
   void settle(const Mark& up_to, bool fails = false);
   void settle(const Record& record);
   void commit(std::uint64_t up_to);

@@ -16,6 +16,7 @@
 #include "sim/linux/kernel/errors.h"
 #include "sim/linux/kernel/invariants.h"
 #include "sim/linux/kernel/limits.h"
+#include "sim/linux/kernel/mappings.h"
 #include "sim/linux/kernel/signals.h"
 #include "sim/linux/kernel/watches.h"
 #include "sim/support/text/labels.h"
@@ -240,7 +241,7 @@ void Kernel::release_if_unused(Machine& machine, InodeId id) {
   const auto has_it_open = [id](auto& entry) { return entry.second.is_on(id); };
   if (inode.links > 0 || std::ranges::any_of(machine.files, has_it_open)) return;
   if (!inode.is_in_memory) disks().gives_room(machine.party, inode.extents.bytes_within());
-  machine.disk.release(id);
+  machine.disk.release(id, is_mapped(machine, id));
   notify(*this, machine, id, IN_DELETE_SELF);
 }
 

@@ -330,6 +330,31 @@ TEST_CASE("disks: what a failed sync has lost can be read only while the cache h
                       R"(show("f", 0))") == "EIO x");
 }
 
+TEST_CASE("disks: the cache keeps a lost page only while it is mapped or dirty") {
+  const auto after = [](const std::string& use) {
+    return printed_under(fault_at(500, "fail_sync"), R"(const int file = make("f", 1 << 14);
+      sleep(1), pwrite(file, "xy", 2, 4095), fsync(file);)" +
+                                                         use + R"(;
+      posix_fadvise(file, 0, 0, POSIX_FADV_DONTNEED), show("f", 4095), show("f", 4096))");
+  };
+  CHECK(after("munmap(map(file), 1 << 14)") == "- -");
+  CHECK(after("if (fork() == 0) map(file), _exit(0); usleep(9000)") == "- -");
+  CHECK(after("volatile char* page = mmap(0, 1, PROT_READ, MAP_SHARED, file, 4096); *page") ==
+        "- y");
+  CHECK(after("char* all = map(file); *all = 'z', munmap(all, 1 << 14)") == "x -");
+}
+
+TEST_CASE("disks: a file that is no longer mapped has its holes, and frees its number") {
+  CHECK(printed_under("", R"(
+    struct stat old, new;
+    int file = make("f", 1 << 20);
+    char* all = map(file);
+    *all = 'x', munmap(all, 1 << 14), fstat(file, &old), close(file), unlink("f");
+    fstat(file = make("g", 1), &new), printf("%ld %d ", old.st_blocks, old.st_ino == new.st_ino);
+    all = map(file), *all = 'y', close(file), unlink("g");
+    fstat(make("h", 1), &old), printf("%c %d", *all, old.st_ino == new.st_ino))") == "8 1 y 0");
+}
+
 TEST_CASE("disks: a write that finds no room may take some pages, and then the rest fails") {
   CHECK(printed_under(fault_at(0, "fail_call", R"(, "error": "ENOSPC", "site": "write f")"), R"(
     const int file = make("f", 0);

@@ -33,6 +33,30 @@ TEST_CASE("own store: two new members that meet late survive the loss of the thi
                 programs.err);
 }
 
+TEST_CASE("own store: members that restart after a failed sync survive a power loss" *
+          doctest::test_suite("smoke") * kNotSanitized) {
+  Programs programs;
+  programs.write("system.json", R"({"nodes": 3, "files": {"cluster.json": [
+      "{\"profile\": \"replicated_log\", \"members\": [",
+      "{\"name\": \"node-1\", \"peers\": \"{address:1}:7101\", \"clients\": \"{address:1}:7001\"},",
+      "{\"name\": \"node-2\", \"peers\": \"{address:2}:7101\", \"clients\": \"{address:2}:7001\"},",
+      "{\"name\": \"node-3\", \"peers\": \"{address:3}:7101\", \"clients\": \"{address:3}:7001\"}",
+      "]}"]},
+    "run": "quorate node --config cluster.json --id node-{id}", "client": "resp://{address}:7001",
+    "failover_ms": 600, "warm_up_ms": 1000, "promises": "linearizable"})");
+  programs.write("syncs.json", R"({
+    "workload": {"clients": 1, "writes": 30, "think_ms": 200, "value_bytes": 10000,
+                 "reads_percent": 30},
+    "faults": [
+      {"fault": "fail_sync", "node": "node-1", "at_ms": 100, "keeps_cache": true,
+       "restart_after_ms": 50},
+      {"fault": "fail_sync", "node": "node-2", "at_ms": 2000, "keeps_cache": true,
+       "restart_after_ms": 50},
+      {"fault": "power_cut", "node": "node-1", "at_ms": 4000, "for_ms": 100}]})");
+  CHECK_MESSAGE(programs.run("PATH=$(dirname $Q):$PATH $Q replay syncs.json system.json") == 0,
+                programs.out, programs.err);
+}
+
 TEST_CASE("own store: both profiles survive damaged disks, and pass each other swarm" *
           kNotSanitized) {
   for (const char* system : {"quorate_fixed.json", "quorate_elected.json"}) {
