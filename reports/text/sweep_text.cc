@@ -16,6 +16,7 @@
 #include "reports/text/untested_text.h"
 #include "reports/text/violation_text.h"
 #include "sim/support/text/shell_command.h"
+#include "sim/support/text/strings.h"
 #include "sim/support/text/table.h"
 #include "sim/support/text/utf8.h"
 
@@ -71,6 +72,8 @@ class SweepText {
       text += "The sweep went " + late + ".\n";
     if (!options_.details && summary_.has_passed_so_far() && !summary_.injected.empty())
       text += "Injected: " + summary_.injected + ".\n";
+    if (!options_.details && summary_.has_passed_so_far() && !summary_.not_tested.empty())
+      text += "Not tested: " + printable(sim::join(summary_.not_tested, "; ")) + ".\n";
     if (const std::optional<double> bound = failure_rate_bound(sweep_))
       text += "Each test that has passed fails in fewer than 1 of " +
               grouped(std::floor(1 / *bound), 0) + " such runs (95 % confidence).\n";

@@ -102,6 +102,8 @@ class TestCluster final : public BlackBoxCluster {
     to.evidence["test"] = {"passed run", judged, machine_->kernel().holds.empty() ? 0 : judged,
                            "all tests are skipped"};
     to.evidence["test"].faults_are_holds = true;
+    to.not_looked_at.emplace_back(
+        "coarse times of files: here they are exact, but on Linux they can be 4 ms behind");
     machine_->gaps().add_to(to.observations);
     to.work = machine_->kernel().calls;
     if (run().lists_build_ids)

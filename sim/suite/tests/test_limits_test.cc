@@ -98,4 +98,43 @@ TEST_CASE_FIXTURE(Suites, "limits: a deadlock under a script shows the test, and
   CHECK_FALSE(mentions("wait4()"));
 }
 
+// With a coarse clock this sound test would fail, since its computing takes no simulated time.
+TEST_CASE_FIXTURE(Suites, "limits: times of files are exact, and a pass says so") {
+  write("stamps.c", R"(
+    #include <fcntl.h>
+    #include <sys/stat.h>
+    long time_of_new(const char* name) {
+      struct stat file;
+      fstat(creat(name, 0600), &file);
+      return file.st_mtim.tv_sec * 1000000000 + file.st_mtim.tv_nsec;
+    }
+    int main(void) {
+      const long first = time_of_new("a");
+      for (volatile long step = 0; step < 50000000; ++step) {}
+      return time_of_new("b") <= first;
+    })");
+  compile("stamps", "stamps.c");
+  CHECK_MESSAGE(sweep("--seeds 8 -- ./stamps") == 0, out, err);
+  CHECK(says("\nNot tested: coarse times of files.\n"));
+  CHECK(sweep("--seeds 1 --details -- ./stamps") == 0);
+  CHECK(says("coarse times of files: here they are exact"));
+  CHECK(sweep("--seeds 1 --json -- ./stamps") == 0);
+  CHECK(nlohmann::json::parse(out).at("not_looked_at").dump().contains("coarse times of files"));
+  CHECK(sweep("--seeds 1 -- false") == 1);
+  CHECK_FALSE(mentions("Not tested"));
+}
+
+TEST_CASE_FIXTURE(Suites,
+                  "limits: a file that Node writes after much computing is newer" * Needs{"node"}) {
+  write("stamps.test.js", R"(const fs = require("fs"), assert = require("assert");
+    const timeOfNew = (name) => (fs.writeFileSync(name, "x"), fs.statSync(name).mtimeMs);
+    require("node:test").test("newer", () => {
+      const start = Date.now(), first = timeOfNew("a");
+      require("crypto").pbkdf2Sync("word", "salt", 300000, 32, "sha256");
+      assert(timeOfNew("b") > Math.max(start, first));
+    });)");
+  CHECK_MESSAGE(sweep("--seeds 4 --without together -- node --test") == 0, out, err);
+  CHECK(says("\nNot tested: coarse times of files.\n"));
+}
+
 }  // namespace test_limits_test
