@@ -319,8 +319,10 @@ std::string ProgramKind::remedy_for(const Scenario& scenario, const Violated& vi
              R"( still work; if the system and its client are not meant for longer ones, set )"
              R"("max_value_bytes": )" +
              std::to_string(failure->working - failure->working / kBytesPerSpareByte);
+  // After a crash or a disk fault the value may be lost, which a weaker promise could hide.
   const bool may_be_lag = violated.anomaly == workload::kStaleRead && !violated.is_loss &&
-                          system_.is_linearizable && system_.nodes.size() > 1;
+                          !violated.follows_crash_or_disk_fault && system_.is_linearizable &&
+                          system_.nodes.size() > 1;
   return may_be_lag ? kIfReadsMayBeStale : violated.remedy;
 }
 

@@ -74,6 +74,7 @@ struct Violated {
   std::vector<NamedEvent> events = {};  // those that it names besides `requests`
   bool may_be_gone = false;             // no later read has found `missed_value`; see ValueFate
   Time deadline = Time::never();        // that the answer to `requests` has missed
+  bool follows_crash_or_disk_fault = false;  // the run has injected one
 
   // Returns whether the check has waited for something that did not come.
   bool is_overdue() const { return waited > Duration() || reports::is_liveness_check(check); }

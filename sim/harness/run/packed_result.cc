@@ -69,7 +69,7 @@ void members(Packing& each, Violated& of) {
               of.missed_value, of.is_passed_over, of.is_at_extreme_speed, of.also, of.is_loss,
               of.cause_of_loss, of.test, of.waited, of.finding, of.waiting_stacks, of.remedy,
               of.nodes, of.subject, of.detail, of.stuck_stacks, of.throw_stack, of.events,
-              of.may_be_gone, of.deadline);
+              of.may_be_gone, of.deadline, of.follows_crash_or_disk_fault);
 }
 void members(Packing& each, After& of) {
   each.all_of(of, of.node, of.did, of.lsn, of.from_ms, of.wait_us, of.since, of.nth);

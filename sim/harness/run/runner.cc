@@ -641,7 +641,13 @@ RunResult Runner::raw_result() {
   RunResult result;
   BrokenChecks broken = broken_;
   if (const auto& last = checker_->verdict().violated()) broken.add(*last);
+  result.fault_fates = fault_fates();
   for (Violated one : broken.all()) {
+    one.follows_crash_or_disk_fault = std::ranges::any_of(result.fault_fates, [](FaultFate fate) {
+      const FaultRow& row = row_of(fate.kind);
+      return fate.injection != FaultFate::Injection::never &&
+             (row.family == reports::FaultFamily::crash || row.target == FaultTarget::disk);
+    });
     one.sentence = with_names(one.sentence, scenario_->cluster.names);
     if (one.remedy.empty()) one.remedy = cluster_->remedy_for(one);
     for (FurtherFailure& also : one.also)
@@ -657,7 +663,6 @@ RunResult Runner::raw_result() {
   result.ended_at = world_.now();
   result.nodes = world_.node_count();
   result.faults = faults_.struck();
-  result.fault_fates = fault_fates();
   if (has_reached_end_) result.aimed_faults = aimed_faults();
   result.workload_ended_at = workload_ended_at_;
   result.committed = checker_->committed();

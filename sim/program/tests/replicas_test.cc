@@ -219,7 +219,7 @@ TEST_CASE_FIXTURE(SmallSystems, "replicas: a removed leader's copy decides nothi
   CHECK_MESSAGE((replay("stays", "0") == 1 && says("lost")), out, err);
 }
 
-TEST_CASE_FIXTURE(SmallSystems, "replicas: a stale read names the promise, and skew if needed") {
+TEST_CASE_FIXTURE(SmallSystems, "replicas: a stale read names skew if needed, and the promise") {
   write("s.json", R"({"clock": {"skew_us": 100000000}, "workload": {"writes": 10, "keys": 1,
       "think_ms": 300, "reads_percent": 50, "clients": 3},
       "faults": [{"fault": "crash", "node": "node-2", "at_ms": 1, "restart_after_ms": 1}]})");
@@ -230,7 +230,8 @@ TEST_CASE_FIXTURE(SmallSystems, "replicas: a stale read names the promise, and s
     make("stamps.py {address} {address:1} " + when, R"("nodes": 2)");
     REQUIRE_MESSAGE(sweep() == 1, out, err);
     CHECK(says(when == "always" ? "no fault" : "1 fault"));
-    CHECK((says("clocks that differ") && says("eventually consistent")));
+    CHECK(says("clocks that differ"));
+    CHECK(out.contains("eventually consistent") == (when == "always"));  // not after a crash
   }
   make("backups.py 9 {address} {address:1}", R"("nodes": 2)");
   write("s.json", R"({"workload": {"writes": 10, "reads_percent": 50, "clients": 3}})");
