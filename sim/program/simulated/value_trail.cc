@@ -151,6 +151,21 @@ LossCause ValueTrail::cause_of(const File& before, const FileSystem& disk, Inode
   return inode.data.size() < before.size ? LossCause::truncated : LossCause::overwritten;
 }
 
+void ValueTrail::carry_over(const File& before, File& after, bool is_power_loss) {
+  after.step = before.step;
+  after.is_leftover = before.is_leftover;
+  if (after.held == Held::no) {
+    after.path = before.path;
+    return;
+  }
+  const bool has_new_path = !before.path.empty() && after.path != before.path;
+  const bool has_one_name = std::get<3>(after.stamp) == 1;
+  if (is_power_loss)
+    after.is_leftover = after.is_leftover || (has_new_path && has_one_name);
+  else if (has_new_path || after.stamp != before.stamp)
+    after.is_leftover = false;
+}
+
 void ValueTrail::add_loss(Party node, InodeId file, const reports::Clue& event) {
   nodes_[node].losses.emplace_back(file, of_node(host_name_of(node, roles_), event));
 }
@@ -160,6 +175,7 @@ void ValueTrail::look(const Machine& machine, const reports::Clue& event, Actor 
   Node& node = nodes_[machine.party];
   if (!is_written_) return;
   for (InodeId id = FileSystem::kRoot; id < machine.disk.end(); ++id) node.files.try_emplace(id);
+  bool has_lost_name = false;
   for (auto& [id, file] : node.files) {
     const bool is_there = id < machine.disk.end();  // the disk may have been wiped
     const Inode& inode = machine.disk.at(is_there ? id : FileSystem::kRoot);
@@ -170,15 +186,17 @@ void ValueTrail::look(const Machine& machine, const reports::Clue& event, Actor 
     const File before =
         std::exchange(file, inode.is_stored() ? state_of(node, machine.disk, id) : File());
     file.stamp = stamp;
-    file.step = before.step;
+    carry_over(before, file, is_power_loss);
     if (file.held != Held::no) node.holders.insert(id);
-    if (file.held == before.held) continue;
-    if (file.held == Held::no) {
+    // The loss of a synced copy outranks that of a newer one, which was still being written.
+    if (before.keeps_value() && !file.keeps_value() && !has_lost_name) {
       const LossCause why = cause_of(before, machine.disk, id, actor);
+      has_lost_name = why == LossCause::directory_not_synced;
       // A compaction drops the beginning of a log, or all of it, but never only its end.
       const bool has_lost_end = why == LossCause::truncated && inode.data.size() > 0;
       node.last_gone = {times_gone_++, why, actor == Actor::program && !has_lost_end};
     }
+    if (file.held == before.held) continue;
     if (before.held == Held::unsynced && file.held == Held::synced && !is_power_loss) {
       std::string& words = node.steps[file.step].words;
       if (words.ends_with(kNotSynced)) words.resize(words.size() - kNotSynced.size());
@@ -230,7 +248,7 @@ void ValueTrail::add_to(FailureDetails& details) const {
   for (const auto& [party, node] : nodes_) {
     if (!node.holders.empty()) details.had_value |= bit(NodeId(party));
     for (const auto& [id, file] : node.files)
-      if (file.held != Held::no) details.have_value |= bit(NodeId(party));
+      if (file.keeps_value()) details.have_value |= bit(NodeId(party));
   }
 }
 
@@ -250,7 +268,7 @@ LossCause ValueTrail::cause() const {
   std::optional<Gone> first;
   for (const auto& [party, node] : nodes_) {
     for (const auto& [id, file] : node.files)
-      if (file.held != Held::no) return LossCause::still_stored;
+      if (file.keeps_value()) return LossCause::still_stored;
     if (node.last_gone && (!first || node.last_gone->nth < first->nth)) first = node.last_gone;
   }
   return first ? first->cause : LossCause::never_stored;

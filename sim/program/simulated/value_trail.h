@@ -3,6 +3,9 @@
 //
 // It looks for the value's bytes, so it does not see one that is stored compressed or encoded.
 //
+// A value is lost with the rename of its file, although its bytes stay in the temporary file. What
+// happens to those is told, but is not the cause.
+//
 // A stale read gets a cause only if no later read finds the value, and either its node once had the
 // value, or every node has certainly lost it. A lost deletion gets none.
 #pragma once
@@ -68,8 +71,12 @@ class ValueTrail {
     std::tuple<std::uint64_t, std::uint64_t, std::size_t, std::uint32_t> stamp;
     Held held = Held::no;
     std::uint64_t offset = 0, size = 0;  // the value's offset, and the file's size
-    std::string path;
+    std::string path;                    // the last under which it had the value
     std::size_t step = 0;  // the step that has led to this state
+    // A power loss has undone its rename, and the program has not used it since.
+    bool is_leftover = false;
+
+    bool keeps_value() const { return held != Held::no && !is_leftover; }
   };
   struct Gone {
     std::uint64_t nth = 0;  // its position among the losses of all nodes
@@ -98,6 +105,8 @@ class ValueTrail {
   static std::string change_of(const File& before, const File& after, const std::string& action,
                                bool is_power_loss);
   static LossCause cause_of(const File& before, const FileSystem& disk, InodeId id, Actor actor);
+  // Sets the fields of `after` that outlast a look.
+  static void carry_over(const File& before, File& after, bool is_power_loss);
   File state_of(Node& node, const FileSystem& disk, InodeId id) const;
   File state_at(Node& node, const FileSystem& disk, const std::string& path) const;
 

@@ -93,6 +93,20 @@ TEST_CASE("causes: a lost write is followed to what took it, and is grouped by t
   }
 }
 
+TEST_CASE("causes: a lost rename is the cause, whatever happens to the temporary file") {
+  const std::string store = R"(const int copy = creat("new", 0644);
+      write(copy, kept, 98), fsync(copy), close(copy), rename("new", "db"))";
+  const std::string load = R"(; sync(), pread(open("db", O_RDONLY), kept, 98, 0))";
+  for (const std::string fate : {"", R"(creat("new", 0644))", R"(unlink("new"))",
+                                 R"(write(open("new", O_WRONLY), kept, 98))"}) {
+    Programs programs;
+    make_store(programs, R"(file = open("/dev/null", O_RDWR);)" + fate + load, store, kPromise);
+    lose_write(programs);
+    CHECK(programs.run("$Q sweep s.json --system system.json --seeds 1 --json") == 1);
+    CHECK_MESSAGE(programs.says("and is lost (its directory was not synced)\""), fate);
+  }
+}
+
 TEST_CASE("causes: a value is not gone if the file that replaces its own has it, too") {
   Programs programs;
   programs.has_details = true;
