@@ -77,7 +77,7 @@ SeenFailure failure_of_test(endings::LastWords said, const Exit& exit,
   const endings::Termination end = termination_of(exit);
   SeenFailure failure;
   set_finding(failure, finding_of_end(said, end, exit.crash.frames, exit.crash.memo), invocation);
-  const bool has_line = said.is_certain && !said.cause->source.empty();
+  const bool has_line = said.is_certain && has_users_line(*said.cause, failure.finding.frames);
   // An edit can move another assertion to this line, so the condition counts where it is known.
   const auto signature = [&] {
     if (!has_line) return signature_of_end(said, end, failure.finding);
@@ -98,6 +98,8 @@ SeenFailure failure_of_test(endings::LastWords said, const Exit& exit,
   if (said.is_certain) failure.test = said.cause->test;
   if (has_line) {
     failure.sentence = said.cause->place() + ": " + said.cause->message;
+  } else if (said.is_certain && !said.cause->source.empty() && failure.finding.source) {
+    failure.sentence = line_text(*failure.finding.source) + ": " + said.cause->message;
   } else if (!said.is_certain && end.signal != 0) {
     failure.sentence = failure.finding.termination +
                        endings::in_functions(failure.finding.signature.functions) +
@@ -132,7 +134,7 @@ std::vector<SeenFailure> seen_in(const endings::Causes& checks, const Invocation
     set_finding(one, finding_of(check), invocation);
     one.sentence = reading::shown(one.finding.message, kLongestOutputLine);
     one.finding.signature = endings::signature_of_line(check.source);
-    if (!check.source.empty()) continue;
+    if (has_users_line(check)) continue;
     one.finding.signature.message =
         endings::without_numbers(invocation.without_values(check.message));
   }

@@ -220,19 +220,19 @@ class Team(Outside):
         self.assertEqual(result["warnings"], [])
         return "\n".join(one["place"] for one in result["failures"] if not one.get("known"))
 
-    def week(self, first, second):
+    def week(self, first, second, flags=""):
         """Each bug is its code, and a pattern for its place."""
         source = SHOP.replace("FIRST", first[0]).replace("SECOND", second[0])
-        self.build("laptop", source, "")
+        self.build("laptop", source, flags)
         self.assertRegex(self.new_places("laptop", 1), f"^{first[1]}$")
         self.shell("""sed -i 's/"known": false/"known": true/' laptop/kept/*""")
 
-        self.build("ci", "\n\n" + source, "-O2")
+        self.build("ci", "\n\n" + source, "-O2 " + flags)
         self.shell("cp -r laptop/kept ci")
         self.assertEqual(self.shell("cd ci/build && QUORATE_SEEDS=100..199 ./shop"), "")
         self.assertEqual(self.new_places("ci", 0), "")
 
-        self.build("ci", source.replace("// FRIDAY ", ""), "-O2")
+        self.build("ci", source.replace("// FRIDAY ", ""), "-O2 " + flags)
         self.assertIn("QUORATE_REPLAY=", self.shell("cd ci/build && ./shop", 1))
         self.assertRegex(self.new_places("ci", 1), f"^{second[1]}$")
 
@@ -251,6 +251,12 @@ class Team(Outside):
         self.week(("assert(!is_bad)", "shop.cc:7: Assertion `!is_bad' failed."),
                   ("assert(!is_bad)", "shop.cc:8: Assertion `!is_bad' failed."))
 
+    @unittest.skipIf(subprocess.call(["pkg-config", "libdw"]), "libdw is not installed")
+    def test_an_assertion_of_a_library(self):
+        self.week(*(("std::vector<int>()[0] = 1",
+                     f"src/shop.cc: Assertion '__n < .*, in {owner}::load, called by Shop::.*")
+                    for owner in ("Orders", "Refunds")), flags="-D_GLIBCXX_ASSERTIONS")
+
     def test_a_wait_in_the_real_world_has_its_stack(self):
         wait = "{ static std::mutex once; once.lock(), once.lock(); }"
         self.build("laptop", "#include <mutex>" + SHOP.replace("FIRST", wait).replace("SECOND", ""),
@@ -267,7 +273,7 @@ class Team(Outside):
             sweep = f"./replica sweep small --seeds 100 --failures {release}"
             self.assertRegex(self.shell(sweep), "(?m)^not tested")
             migrated = self.shell(f"cat {release}/*")
-            self.assertIn('"grouping": 8', migrated)
+            self.assertIn('"grouping": 9', migrated)
             self.shell(sweep)
             self.assertEqual(self.shell(f"cat {release}/*"), migrated)
             self.assertIn("Single::report", self.shell("SECOND_BUG=1 " + sweep, 1))

@@ -164,6 +164,7 @@ RunResult result_of(const JobResult& job) {
   const auto finding_of_check = [](const endings::Cause& check) {
     endings::Finding finding = finding_of(check);
     finding.signature = endings::signature_of_line(check.source);
+    if (!has_users_line(check)) finding.signature.message = endings::without_numbers(check.message);
     return finding;
   };
   violated.finding =

@@ -15,7 +15,7 @@ namespace quorate::sim {
 
 struct FailureFile {
   // The version of the rules that name failures. migration.h says when to raise it.
-  static constexpr int kPresentGrouping = 8;
+  static constexpr int kPresentGrouping = 9;
 
   std::string check;
   std::string place;

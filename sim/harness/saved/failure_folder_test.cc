@@ -24,7 +24,7 @@ struct RunningSweep {
   // The folder has a file whose run passes, so the sweep will mark it as fixed.
   void begin_with_fixed_file() {
     file = folder.path() + "/a.json";
-    save(file, R"({"check": "c", "place": "p", "grouping": 8, "scenario": "swarm", "seed": 1})");
+    save(file, R"({"check": "c", "place": "p", "grouping": 9, "scenario": "swarm", "seed": 1})");
     failures = FailureFolder(folder.path());
     result.kept = kept_entries(failures.files());
     result.kept.at(0).outcome = reports::KeptOutcome::passes;

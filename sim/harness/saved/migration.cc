@@ -6,6 +6,7 @@
 
 #include "reports/model/sweep_result.h"
 #include "sim/support/endings/groups.h"
+#include "sim/support/endings/origins.h"
 #include "sim/support/json/json_text.h"
 #include "sim/support/json/line_pattern.h"
 #include "sim/support/text/strings.h"
@@ -117,6 +118,53 @@ void had_other_stack_of_go(const Renaming& its) {
   if (old.line == 0) old.file = its.seen.file;
 }
 
+// A library's line named the failures of all its callers, and under `quorate test` it had no
+// message. A header without an extension had no line, but its templates in the message.
+void was_named_by_library(const Renaming& its) {
+  Signature& old = its.old;
+  const Signature& seen = its.seen;
+  const std::string said =
+      endings::without_numbers(old.message.empty() ? old.wording : old.message);
+  if (its.name.has_passed || !seen.kind.empty() || seen.message.empty()) return;
+  if (seen.line != 0) {
+    const std::optional<reports::SourceLine>& source = its.failure.finding.source;
+    if (source && !endings::is_users_file(source->file) &&
+        (old.message.empty() || said == seen.message))
+      old.message = seen.message;
+    return;
+  }
+  if (seen.functions.empty() || !said.ends_with(seen.message)) return;
+  const bool had_templates = said != seen.message && seen.message.starts_with("Assertion '") &&
+                             old.functions == std::vector{seen.functions.front()};
+  if (!had_templates && (old.line == 0 || !old.functions.empty())) return;
+  old.file = seen.file;
+  old.line = 0;
+  old.message = seen.message;
+  old.functions = seen.functions;
+  old.wording = seen.wording;
+}
+
+// All contracts of a function were one abort.
+void was_abort_of_contract(const Renaming& its) {
+  if (its.name.has_passed || !its.seen.message.starts_with("contract violation: ") ||
+      !contains_any(its.old.wording, {"terminate called without"}) ||
+      its.old.functions != endings::own_functions(its.failure.finding.frames) ||
+      its.old.role != its.seen.role)
+    return;
+  its.old = its.seen;
+}
+
+// After a lost rename, the cause was whatever happened to the temporary file.
+void was_named_by_leftover(const Renaming& its) {
+  constexpr std::string_view kFates[] = {"still in a file", "lost with a rename",
+                                         "its file was removed", "its file was truncated",
+                                         "overwritten"};
+  const std::string& cause = its.old.cause_of_loss;
+  if (!its.name.has_passed && its.seen.cause_of_loss == "its directory was not synced" &&
+      (cause.empty() ? its.old.kind == "a stale read" : std::ranges::contains(kFates, cause)))
+    its.old.cause_of_loss = its.seen.cause_of_loss;
+}
+
 struct Rename {
   int last_grouping;  // the last one whose files need it
   void (*apply)(const Renaming&);
@@ -129,12 +177,15 @@ constexpr Rename kRenames[] = {
     {kLastWithSentences, was_named_by_sentence},
     {4, was_named_by_ctest},
     {2, had_no_role},
+    {8, was_named_by_library},
     {3, had_other_parts},
     {4, had_sentence_as_wording},
     {4, had_no_cause_of_loss},
     {5, had_no_waits},
     {6, had_other_stack_of_go},
     {7, was_stale_read},
+    {8, was_abort_of_contract},
+    {8, was_named_by_leftover},
 };
 
 struct Rewording {

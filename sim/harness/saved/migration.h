@@ -29,6 +29,8 @@ struct OldName {
   std::string place;
   std::optional<Signature> signature;
   std::string sentence;  // of its run, if it has no signature; may be empty
+  // The file's own run has passed, so a failure of a similar run may well be another bug.
+  bool has_passed = false;
 };
 
 // Makes the changes that need no run. Called for each file that is read.

@@ -27,9 +27,10 @@ Violated failure(const Signature& signature, const std::string& sentence = "it f
   return violated;
 }
 
-bool migrates(const FailureFile& file, const Violated& seen) {
+bool migrates(const FailureFile& file, const Violated& seen, bool is_similar_run = false) {
   RecordedFailure record = record_of(kept_entry("f", file), {});
   record.old_name = old_name_of(file);
+  record.old_name.value().has_passed = is_similar_run;
   return record.find_in(seen, {}).has_value();
 }
 
@@ -139,6 +140,39 @@ TEST_CASE("migration: only a panic that was raised again loses its first functio
     file.version = "1.0.0";
     CHECK_FALSE(migrates(file, seen));
   }
+}
+
+TEST_CASE("migration: a name of many bugs becomes that of the file's own run, and of no other") {
+  const std::string index = "Assertion '__n < this->size()' failed.";
+  Signature old{.message = index, .file = "stl_vector.h", .line = 1272};
+  Violated seen = failure({.message = index, .file = "a.cc", .functions = {"f", "g"}});
+  SUBCASE("a library's line") {}
+  SUBCASE("a library's templates") {
+    old = {.message = "* T& optional<T>::operator*(): " + index, .functions = {"f"}};
+  }
+  SUBCASE("a library's line without a message") {
+    old.message.clear();
+    seen = failure({.message = "no", .file = old.file, .line = old.line});
+    seen.finding.source = {"/usr/include/c++/16/bits/stl_vector.h", old.line};
+  }
+  SUBCASE("a contract") {
+    old = {.kind = "Aborted",
+           .functions = {"f"},
+           .wording = "Aborted: terminate called without an active exception"};
+    seen = failure({.message = "contract violation: a <= b", .file = "a.cc", .line = 3});
+    seen.finding.frames = {{"f"}};
+  }
+  SUBCASE("a lost rename") {
+    old = {.kind = "a stale read", .cause_of_loss = "still in a file"};
+    seen = failure({.kind = "a lost write"});
+    seen.cause_of_loss = "its directory was not synced";
+    CHECK_FALSE(
+        migrates(old_file(8, "", {{.kind = "a lost write", .cause_of_loss = "not synced"}}), seen));
+  }
+  const FailureFile file = old_file(8, "", old);
+  CHECK(migrates(file, seen));
+  CHECK_FALSE(migrates(file, seen, /*is_similar_run=*/true));
+  CHECK_FALSE(covers(file, seen));
 }
 
 TEST_CASE("migration: until its own run fails, a file covers only its own name") {

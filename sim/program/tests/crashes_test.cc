@@ -227,6 +227,20 @@ TEST_CASE("crashes: C++, by its exception") {
   CHECK(node.stack == "load() at a.cc:2");
 }
 
+TEST_CASE("crashes: a library's assertion, by the functions that have called it") {
+  Crasher node;
+  node.prepare(
+      "c++", "a.cc",
+      "#include <vector>\nint load() { return std::vector<int>()[0]; }\nint main() { load(); }",
+      "c++ -g -D_GLIBCXX_ASSERTIONS a.cc");
+  node.crash("./a.out");
+  CHECK_MESSAGE(node.sentence.starts_with("Assertion '__n < this->size()' failed. (a.out on"),
+                node.sentence);
+  CHECK(node.stack == "load() at a.cc:2");
+  CHECK(node.run("$Q sweep s.json --system system.json --seeds 1 --json") == 1);
+  CHECK(node.says("failed., in load, called by main"));
+}
+
 TEST_CASE("crashes: Go, by its panic, and its waits have the names of its functions") {
   Crasher node;
   if (!node.prepare("go", "a.go", R"(package main

@@ -93,7 +93,7 @@ TEST_CASE_FIXTURE(Released, "migration: each stored failure is migrated, and onl
     const auto after = files();
     for (const auto& [file, text] : before) {
       const json old = json::parse(text), now = json::parse(after.at(file));
-      CHECK_MESSAGE((now.value("grouping", 0) == 8 && now.contains("signature")), out);
+      CHECK_MESSAGE((now.value("grouping", 0) == 9 && now.contains("signature")), out);
       for (const char* const key : {"match", "symptoms", "shrunk"})
         CHECK(now.value(key, json()) == old.value(key, json()));
       CHECK(now.value("known", false) == old.value("known", false));

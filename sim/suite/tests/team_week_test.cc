@@ -213,7 +213,7 @@ TEST_CASE_FIXTURE(Team, "team: another assert() on the line of a known one is ne
   CHECK(sweep_day() == "a: a.c:3: Assertion `time(0) % 2' failed.\n");
   mark_known();
   // Up to grouping 3 the place had only the line.
-  must(R"(sed -i '/"place"/s/: Assertion.*"/"/; s/"grouping": 8/"grouping": 3/' kept/*)");
+  must(R"(sed -i '/"place"/s/: Assertion.*"/"/; s/"grouping": 9/"grouping": 3/' kept/*)");
   must("sed -i '1s/^/\\n/' a.c");
   compile("a", "a.c");
   CHECK(sweep_day() == "");

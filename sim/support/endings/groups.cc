@@ -5,6 +5,7 @@
 
 #include <cstring>
 #include <functional>
+#include "sim/support/endings/origins.h"
 #include "sim/support/text/labels.h"
 #include "sim/support/text/strings.h"
 
@@ -54,15 +55,22 @@ Signature signature_of_crash(std::string kind, const Frames& frames) {
   return {.kind = signature.kind};
 }
 
+bool is_named_by_callers(const Cause& cause, const Frames& frames) {
+  return !cause.source.empty() && !has_users_line(cause, frames) && !own_frames(frames).empty();
+}
+
 Signature signature_of_cause(const Cause& cause, const Frames& frames) {
   Signature signature = signature_of_crash(without_numbers(cause.type), frames);
   signature.origin = cause.origin;
   if (!cause.type.empty() && !signature.functions.empty()) return signature;
   // The source alone may be that of a wrapper, which all assertions share.
   const std::string text = without_numbers(cause.source.empty() ? cause.headline : cause.message);
-  signature = signature_of_line(cause.source.empty() ? source_in(cause.headline) : cause.source);
+  signature =
+      is_named_by_callers(cause, frames)
+          ? signature_of_stack("", frames)
+          : signature_of_line(cause.source.empty() ? source_in(cause.headline) : cause.source);
   signature.message = text;
-  if (!signature.file.empty()) return signature;
+  if (!signature.file.empty() || !signature.functions.empty()) return signature;
   signature.origin = cause.origin;
   const Frames own = own_frames(frames);
   if (own.empty()) return signature;
@@ -139,6 +147,16 @@ std::set<std::string> lines_of(const Finding& finding) {
   return lines;
 }
 
+bool has_users_line(const Cause& cause, const Frames& frames) {
+  const std::optional<reports::SourceLine> source = reports::source_at(cause.source);
+  if (cause.source.empty() || (source && !is_users_file(source->file))) return false;
+  // The assert() of an installed library prints a relative path, so only the stack shows whose it
+  // is.
+  const auto asserting = std::ranges::find_if(
+      frames, [](const Frame& frame) { return frame.origin <= Origin::package; });
+  return !cause.quotes_code || users_frames(frames).empty() || asserting->origin == Origin::user;
+}
+
 Finding finding_of(const Cause& check) {
   return {.message = check.place() + check.headline.substr(check.source.size()),
           .source = reports::source_at(check.source),
@@ -164,7 +182,8 @@ Finding finding_of_end(const LastWords& words, Termination end,
     std::erase_if(finding.frames, std::not_fn(has_name));  // an address changes with each build
   }
 
-  if (cause != nullptr) finding.source = reports::source_at(cause->source);
+  if (cause != nullptr && !is_named_by_callers(*cause, finding.frames))
+    finding.source = reports::source_at(cause->source);
   if (!finding.source) finding.source = innermost_source(finding.frames);
   if (!finding.source)
     finding.source = reports::source_line_in(cause != nullptr ? cause->headline : words.message);

@@ -4,7 +4,9 @@
 // - a signal, an exception, a panic of Go or a report of AddressSanitizer: by its kind, such as
 //   KeyError, the two innermost functions of the user's code, and the file of the innermost one;
 //   without such functions, by its message;
-// - an assertion, or a panic of Rust: by its message, and its line or innermost function;
+// - an assertion, a contract, or a panic of Rust: by its message, and its line or innermost
+//   function. All callers of a library share its lines, so the user's two innermost functions
+//   replace such a line. It stays only where there is no stack;
 // - any other exit: by the exit code, its message, and an exception that comes right before that;
 //   if it has no message, by the two functions that called exit().
 //
@@ -42,6 +44,9 @@ std::set<std::string> lines_of(const Frames& frames);
 // Returns all lines that locate a failure. They tell apart more bugs than a signature does, but any
 // edit shifts them, so they count only within one build.
 std::set<std::string> lines_of(const Finding& finding);
+
+// Returns whether `cause` names a source line of the user's code. `frames` are its stack, if known.
+bool has_users_line(const Cause& cause, const Frames& frames = {});
 
 // Returns the Finding for a failed check, without a signature.
 Finding finding_of(const Cause& check);

@@ -2,6 +2,8 @@
 
 #include <doctest/doctest.h>
 
+#include <csignal>
+
 namespace quorate::sim::endings::groups_test {
 
 TEST_CASE("groups: a text loses its numbers and dates") {
@@ -21,6 +23,23 @@ TEST_CASE("groups: a text does not depend on the folder of the project") {
 
 std::string functions_in(const std::vector<CodeAddress>& stack) {
   return in_functions(own_functions(symbolize(stack)));
+}
+
+std::string group_of_assertion(const std::string& source, const std::vector<CodeAddress>& stack) {
+  const LastWords words{.cause = Cause{.source = source, .message = "no", .quotes_code = true},
+                        .is_certain = true};
+  const Termination end{.signal = SIGABRT};
+  return place_text(signature_of_end(words, end, finding_of_end(words, end, stack)));
+}
+
+TEST_CASE("groups: a library's line names a failure only if there is no stack") {
+  const CodeAddress load{"/kv", 1, "load", "kv.cc:3"}, start{"/kv", 2, "start", "kv.cc:9"},
+      close{"/usr/lib/libuv.so.1", 3, "uv_close", "core.c:7"};
+  CHECK(group_of_assertion("kv.cc:3", {load, start}) == "kv.cc:3: no");
+  CHECK(group_of_assertion("/usr/include/boost/array.hpp:7", {load, start}) ==
+        "kv.cc: no, in load, called by start");
+  CHECK(group_of_assertion("src/core.c:7", {close, load}) == "kv.cc: no, in load");
+  CHECK(group_of_assertion("/usr/include/boost/array.hpp:7", {}) == "array.hpp:7: no");
 }
 
 TEST_CASE("groups: only the program's own functions count, inlined or not") {

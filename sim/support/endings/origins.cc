@@ -88,6 +88,10 @@ Origin origin_of(std::string_view function, std::string_view file) {
   return origin_in_native_code(function, file);
 }
 
+bool is_users_file(std::string_view file) {
+  return origin_of(file.ends_with(".go") ? "main.main" : "", file) == Origin::user;
+}
+
 Origin origin_of_frame(const CodeAddress& code) {
   if (code.file.empty() && code.place.empty()) return Origin::runtime;  // generated code
   const std::optional<reports::SourceLine> source = reports::source_at(code.place);

@@ -20,6 +20,9 @@ Origin origin_of_binary(const CodeAddress& code);
 // file, with its folder. Either may be empty.
 Origin origin_of(std::string_view function, std::string_view file);
 
+// Judges a source file that a message names, without a function.
+bool is_users_file(std::string_view file);
+
 // Combines origin_of_binary() and origin_of(). Uses only `code`, and reads no debug information.
 Origin origin_of_frame(const CodeAddress& code);
 

@@ -3,6 +3,7 @@
 #include <cstring>
 
 #include "sim/support/endings/formats.h"
+#include "sim/support/endings/origins.h"
 #include "sim/support/endings/readers.h"
 #include "sim/support/text/strings.h"
 
@@ -70,6 +71,20 @@ void read_libc(const Output& output, Causes& found) {
       cause.source = source_in(line);
       cause.message = line.substr(line.find("Assertion "));
       cause.quotes_code = true;
+      // libstdc++ prints hundreds of characters of templates, and its files may have no extension.
+      if (const std::string place = between(line, "", ": ");
+          origin_of("", place) == Origin::runtime) {
+        cause.source = place;
+        cause.headline = cause.message;
+      }
+    } else if (line.starts_with("contract violation in function ") &&
+               contains_any(output[at + 1], {"terminating: yes"})) {
+      cause.kind = Cause::Kind::assertion;
+      cause.source = between(line, " at ", ": ");
+      cause.message = "contract violation: " + between(line, " at " + cause.source + ": ");
+      cause.headline = cause.place() + ": " + cause.message;
+      cause.quotes_code = true;
+      cause.end = at + (output[at + 2].starts_with("terminate called without") ? 3 : 2);
     } else if (line.starts_with("Assertion failed: ")) {  // musl
       cause.kind = Cause::Kind::assertion;
       cause.certainty = Certainty::possible;
@@ -82,7 +97,7 @@ void read_libc(const Output& output, Causes& found) {
     } else {
       continue;
     }
-    cause.headline = trimmed(line);
+    if (cause.headline.empty()) cause.headline = trimmed(line);
     found.push_back(std::move(cause));
   }
 }
