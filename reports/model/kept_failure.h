@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "reports/model/failure_rate.h"
+#include "reports/model/observation.h"
 #include "reports/model/result.h"
 
 namespace quorate::reports {
@@ -95,6 +96,7 @@ struct KeptFailure {
   bool shows_another = false;      // `story` shows a different failure, which is not a known one
   std::string other_place = {};    // of that different failure
   std::optional<sim::endings::Signature> other_signature = {};  // of that different failure
+  Observations caveats = {};  // warnings about these runs; a result stores them with the sweep's
 
   // ---- Its links to the rest of the sweep; see sim/harness/saved/links.h.
   std::optional<std::string> met_as = {};  // the place of the seeds' failure that it covers

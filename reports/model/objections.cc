@@ -51,6 +51,7 @@ std::string missing_evidence_text(const SweepResult& sweep) {
     add_once(clauses, std::string(warning.name == idle_node           ? "a node takes no part"
                                   : warning.name == failing_action    ? "an action never succeeds"
                                   : warning.name == unmatched_pattern ? "a pattern never matches"
+                                  : warning.name == unset_placeholder ? "a variable is unset"
                                                                       : "an answer is ambiguous") +
                           " (" + std::string(to_text(warning.name)) + ')');
   }

@@ -26,6 +26,10 @@ Warning raised_warning(const Observation& caveat, const SweepResult& sweep) {
     warning.leaves_undecided = true;
     warning.advice = R"(For a cold standby, add "allow": "idle_node" to the system file.)";
   }
+  if (caveat.warning == WarningName::unset_placeholder) {
+    warning.leaves_undecided = true;
+    warning.advice = caveat.reason;
+  }
   if (caveat.warning != WarningName::failing_action) return warning;
   warning.advice = "If that answer is legitimate, declare it in `refusals`.";
   warning.leaves_undecided =

@@ -260,6 +260,7 @@ bool favours_swarms(const SweepRequest& request, const std::vector<sim::Scenario
 
 void set_kept(reports::SweepResult& result, std::vector<reports::KeptFailure> kept) {
   result.kept = std::move(kept);
+  for (const reports::KeptFailure& one : result.kept) result.observations.insert_range(one.caveats);
   sim::link_failures(result);
 }
 

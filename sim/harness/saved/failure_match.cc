@@ -1,11 +1,13 @@
 #include "sim/harness/saved/failure_match.h"
 
 #include <algorithm>
+#include <ranges>
 #include <utility>
 
 #include "sim/harness/explain/stack_lines.h"
 #include "sim/harness/saved/failure_signature.h"
 #include "sim/support/endings/symbolizer.h"
+#include "sim/support/text/strings.h"
 #include "sim/support/text/utf8.h"
 
 namespace quorate::sim {
@@ -13,7 +15,7 @@ namespace quorate::sim {
 namespace {
 
 // Whether a value is hidden changes with the value and with the machine.
-std::string with_values(std::string pattern, const Secrets& values) {
+std::string with_values(std::string pattern, const Secrets& values, bool guesses) {
   for (std::size_t at = 0; (at = pattern.find("\\{secret:", at)) != pattern.npos;) {
     const std::size_t close = pattern.find('}', at);
     if (close == pattern.npos) break;
@@ -21,8 +23,10 @@ std::string with_values(std::string pattern, const Secrets& values) {
     std::string placeholder = written;
     std::erase(placeholder, '\\');
     const std::string value = values.value_of(placeholder);
-    const std::string either =
-        value.empty() ? "(?:[^ ]+)" : "(?:" + written + '|' + LinePattern::literal(value) + ')';
+    const std::string other = !value.empty() ? LinePattern::literal(value)
+                              : guesses      ? R"(\N+)"
+                                             : written;
+    const std::string either = "(?:" + written + '|' + other + ')';
     pattern.replace(at, written.size(), either);
     at += either.size();
   }
@@ -32,9 +36,21 @@ std::string with_values(std::string pattern, const Secrets& values) {
 }  // namespace
 
 FailureMatch::FailureMatch(const std::string& pattern, std::string role, Secrets values)
-    : pattern_(with_values(pattern, values)), role_(std::move(role)), values_(std::move(values)) {}
+    : pattern_(with_values(pattern, values, /*guesses=*/true)),
+      sure_pattern_(with_values(pattern, values, /*guesses=*/false)),
+      role_(std::move(role)),
+      values_(std::move(values)) {}
 
 bool FailureMatch::fits(const Violated& failure, const Scenario& scenario) const {
+  return fits(pattern_, failure, scenario);
+}
+
+bool FailureMatch::fits_surely(const Violated& failure, const Scenario& scenario) const {
+  return fits(sure_pattern_, failure, scenario);
+}
+
+bool FailureMatch::fits(const LinePattern& pattern, const Violated& failure,
+                        const Scenario& scenario) const {
   constexpr std::size_t kMostFrames = 100;  // an endless recursion has thousands
   const endings::Finding& finding = failure.finding;
   if (!role_.empty() && reports::printable(finding.signature.role) != reports::printable(role_))
@@ -42,13 +58,13 @@ bool FailureMatch::fits(const Violated& failure, const Scenario& scenario) const
   const std::string& message = !finding.secret_message.empty() ? finding.secret_message
                                : !finding.message.empty()      ? finding.message
                                                                : failure.sentence;
-  const auto fits_text = [this](const std::string& text) {
-    return pattern_.is_in(text) || pattern_.is_in(values_.revealed_in(text));
+  const auto fits_text = [&](const std::string& text) {
+    return pattern.is_in(text) || pattern.is_in(values_.revealed_in(text));
   };
   const auto fits_stack = [&](const endings::Frames& frames) {
     std::string whole = message;
     for (const std::string& line : stack_lines(frames, kMostFrames)) {
-      if (pattern_.is_in(line)) return true;
+      if (pattern.is_in(line)) return true;
       whole += '\n' + line;
     }
     return fits_text(whole);
@@ -58,6 +74,16 @@ bool FailureMatch::fits(const Violated& failure, const Scenario& scenario) const
          std::ranges::any_of(failure.waiting_stacks, [&](const std::vector<CodeAddress>& stack) {
            return fits_stack(endings::symbolize(stack));
          });
+}
+
+std::string match_for(const endings::Signature& signature) {
+  std::vector<std::string> parts;  // in the order of place_text()
+  for (const std::string& field :
+       {signature.subtest, signature.ending, signature.kind, signature.message,
+        signature.functions.empty() ? "" : signature.functions.front(), signature.origin})
+    for (const auto part : std::views::split(field, '*'))
+      if (!part.empty()) parts.push_back(LinePattern::literal(std::string_view(part)));
+  return join(parts, ".*");
 }
 
 }  // namespace quorate::sim

@@ -4,7 +4,10 @@
 #include <filesystem>
 #include <map>
 
+#include "reports/model/warning.h"
 #include "sim/harness/saved/failure_signature.h"
+#include "sim/support/json/json_text.h"
+#include "sim/support/text/strings.h"
 
 namespace quorate::sim {
 
@@ -14,6 +17,16 @@ std::uint64_t failures_per_million(const reports::Rates& rates) {
   std::uint64_t failed = 0, runs = 0;
   for (const auto& [scenario, rate] : rates) failed += rate.failed, runs += rate.runs;
   return runs == 0 ? 0 : 1'000'000 * failed / runs;
+}
+
+// Returns "TABLE or USER" for the placeholders without a value. The place of a file with a `match`
+// has that pattern.
+std::string unset_names(std::string place, const Secrets& values) {
+  std::erase(place, '\\');
+  std::vector<std::string> names = endings::unset_placeholders(place, values);
+  for (std::string& name : names)
+    name = name.starts_with('$') ? name.substr(1) : between(name, ":", "}");
+  return join(names, " or ");
 }
 
 }  // namespace
@@ -38,12 +51,20 @@ void KnownFailures::add(const std::string& check, const std::string& place) {
   file_by_group_.emplace(Group{check, place}, "");
 }
 
+std::pair<const KnownFailures::Known*, Cover> KnownFailures::best_cover(
+    const Violated& failure, const Scenario& scenario) const {
+  std::pair<const Known*, Cover> best{nullptr, Cover::none};
+  if (records_.empty() || has(failure.check, place_text(signature_of(failure, scenario))))
+    return best;
+  for (const Known& known : records_)
+    if (const Cover cover = known.record.cover_of(failure, scenario); cover > best.second)
+      best = {&known, cover};
+  return best;
+}
+
 std::string KnownFailures::place_of(const Violated& failure, const Scenario& scenario) const {
-  std::string place = place_text(signature_of(failure, scenario));
-  if (has(failure.check, place)) return place;
-  for (const auto& [record, its_place] : records_)
-    if (record.covers(failure, scenario)) return its_place;
-  return place;
+  const Known* const known = best_cover(failure, scenario).first;
+  return known != nullptr ? known->place : place_text(signature_of(failure, scenario));
 }
 
 std::string KnownFailures::file_at(const std::string& check, const std::string& place) const {
@@ -55,8 +76,8 @@ bool KnownFailures::has(const std::string& check, const std::string& place) cons
 }
 
 bool KnownFailures::has_group_of(const Violated& failure, const Scenario& scenario) const {
-  return std::ranges::any_of(records_, [&](const auto& entry) {
-    const RecordedFailure& record = entry.first;
+  return std::ranges::any_of(records_, [&](const Known& known) {
+    const RecordedFailure& record = known.record;
     return !record.match && is_same_group(record.likeness_of(failure, scenario));
   });
 }
@@ -66,6 +87,25 @@ std::optional<Violated> KnownFailures::first_new(const Violated& violated,
   for (Violated& one : failures_in(violated))
     if (!has(one.check, place_of(one, scenario))) return std::move(one);
   return {};
+}
+
+void KnownFailures::warn_of_guesses(const Violated& violated, const Scenario& scenario,
+                                    reports::Observations& to) const {
+  for (const Violated& one : failures_in(violated)) {
+    const auto [known, cover] = best_cover(one, scenario);
+    if (cover != Cover::guessed) continue;
+    const Signature seen = signature_of(one, scenario);
+    const std::string names = unset_names(known->place, known->record.values);
+    to[{.kind = reports::Observation::Kind::caveat,
+        .text = '"' + place_text(seen) + "\" is the known failure of " +
+                without_folder(file_at(one.check, known->place)) + " only if it has the value of " +
+                names + ", which is not set",
+        .warning = reports::WarningName::unset_placeholder,
+        .reason = "Set " + names +
+                  " for the sweep. Or, if this is the known bug and its words are not secret, "
+                  "write into that file:\n\"match\": " +
+                  reading::json_line(match_for(seen)) + ','}] = 1;
+  }
 }
 
 }  // namespace quorate::sim

@@ -36,6 +36,10 @@ class KnownFailures {
   bool has_group_of(const Violated& failure, const Scenario& scenario) const;
   // Returns the run's first failure that is not known, or nothing if all are known.
   std::optional<Violated> first_new(const Violated& violated, const Scenario& scenario) const;
+  // Raises the warning `unset_placeholder` for each of the run's failures that is known only by a
+  // guess.
+  void warn_of_guesses(const Violated& violated, const Scenario& scenario,
+                       reports::Observations& to) const;
 
   // Returns the names of the known files, sorted, without their folder but with their `match`.
   const std::vector<std::string>& files() const { return files_; }
@@ -45,9 +49,18 @@ class KnownFailures {
 
  private:
   using Group = std::pair<std::string, std::string>;  // a check and a place
+  struct Known {
+    RecordedFailure record;
+    std::string place;
+  };
+
+  // Returns the file with the best cover of `failure`, or null if none covers it or it has a known
+  // place of its own.
+  std::pair<const Known*, Cover> best_cover(const Violated& failure,
+                                            const Scenario& scenario) const;
 
   std::map<Group, std::string> file_by_group_;
-  std::vector<std::pair<RecordedFailure, std::string>> records_;  // each with its place
+  std::vector<Known> records_;
   std::vector<std::string> files_;
   std::vector<std::string> assertions_;
 };

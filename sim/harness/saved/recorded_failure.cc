@@ -42,17 +42,22 @@ std::optional<Violated> RecordedFailure::find_in(const Violated& violated,
     if (match && !match->fits(one, scenario)) continue;
     const Likeness likeness = match ? Likeness::identical : likeness_of(one, scenario);
     const std::pair rank{rank_of(likeness), std::abs(signature_of(one, scenario).line - line)};
-    if (likeness > Likeness::moved || (best && rank >= best_rank)) continue;
+    if (likeness > Likeness::guessed || (best && rank >= best_rank)) continue;
     best_rank = rank;
     best = std::move(one);
   }
   return best;
 }
 
-bool RecordedFailure::covers(const Violated& failure, const Scenario& scenario) const {
-  if (match) return failure.check == check && match->fits(failure, scenario);
+Cover RecordedFailure::cover_of(const Violated& failure, const Scenario& scenario) const {
+  if (match) {
+    if (failure.check != check || !match->fits(failure, scenario)) return Cover::none;
+    return match->fits_surely(failure, scenario) ? Cover::sure : Cover::guessed;
+  }
   const Likeness likeness = likeness_of(failure, scenario);
-  return is_same_group(likeness) || (likeness == Likeness::moved && !is_current);
+  if (likeness == Likeness::guessed) return Cover::guessed;
+  return is_same_group(likeness) || (likeness == Likeness::moved && !is_current) ? Cover::sure
+                                                                                 : Cover::none;
 }
 
 bool RecordedFailure::is_twin_of(const RecordedFailure& other) const {

@@ -3,6 +3,7 @@
 // A failure with the file's seed may be a different one, so only the description is compared.
 #pragma once
 
+#include <cstdint>
 #include <optional>
 #include <string>
 #include <vector>
@@ -13,6 +14,13 @@
 #include "sim/harness/saved/migration.h"
 
 namespace quorate::sim {
+
+// Whether a sweep counts a failure as the recorded one, from the worst answer to the best.
+enum class Cover : std::uint8_t {
+  none,
+  guessed,  // only if a placeholder without a value stands for the failure's words
+  sure,
+};
 
 struct RecordedFailure {
   std::string check;
@@ -29,8 +37,7 @@ struct RecordedFailure {
   Likeness likeness_of(const Violated& failure, const Scenario& scenario) const;
   // Returns the failure among failures_in(violated) that is the recorded one, if any.
   std::optional<Violated> find_in(const Violated& violated, const Scenario& scenario) const;
-  // Returns whether a sweep counts `failure` as the recorded one.
-  bool covers(const Violated& failure, const Scenario& scenario) const;
+  Cover cover_of(const Violated& failure, const Scenario& scenario) const;
   // Returns whether an edit of the tested code could turn this failure into `other`.
   bool is_twin_of(const RecordedFailure& other) const;
 };

@@ -29,6 +29,22 @@ std::string shape_of(const std::string& message) {
   return without_digits(endings::wording_of(reports::printable(message)));
 }
 
+// Returns whether `text` is `hidden` with any text in place of each {secret:NAME}, if it has some.
+bool reveals(std::string_view text, std::string_view hidden) {
+  constexpr std::string_view kPlaceholder = "{secret:";
+  std::size_t open = hidden.find(kPlaceholder);
+  if (open == hidden.npos || !text.starts_with(hidden.substr(0, open))) return false;
+  for (std::size_t end = open;;) {
+    text.remove_prefix(end);
+    hidden.remove_prefix(std::min(hidden.find('}', open), hidden.size() - 1) + 1);
+    open = hidden.find(kPlaceholder);
+    if (open == hidden.npos) return text.ends_with(hidden);
+    end = text.find(hidden.substr(0, open));
+    if (end == text.npos) return false;
+    end += open;
+  }
+}
+
 std::vector<std::string> words_of_message(const std::string& message) {
   std::istringstream text(message);
   return {std::istream_iterator<std::string>(text), {}};
@@ -109,7 +125,7 @@ std::vector<std::string> other_messages(const reports::KeptFailure& kept,
       const Secrets unset;
       const auto may_hide = [&unset](const std::string& hidden, const std::string& shown) {
         return reveals(shown, hidden) || endings::compare({.message = hidden}, {.message = shown},
-                                                          &unset) <= endings::Likeness::moved;
+                                                          &unset) <= endings::Likeness::guessed;
       };
       return may_hide(text, shape) || may_hide(shape, text);
     };

@@ -2,8 +2,10 @@
 
 #include <algorithm>
 #include <map>
+#include <ranges>
 
 #include "reports/model/summary.h"
+#include "reports/model/warning.h"
 #include "sim/harness/saved/known_failures.h"
 #include "sim/harness/saved/links.h"
 
@@ -78,6 +80,11 @@ void set_run(FailureFile& file, const reports::KeptFailure& kept,
 // Gives a known file, whose own run passes, the group in which the seeds have met its failure.
 void regroup(FailureFile& file, const reports::Failure& failure,
              const reports::SweepResult& result) {
+  // That group may be another bug.
+  if (std::ranges::contains(result.observations | std::views::keys,
+                            reports::WarningName::unset_placeholder,
+                            &reports::Observation::warning))
+    return;
   const std::optional<endings::Signature> before = file.signature;
   set_identity(file, failure, result);
   if (before && file.signature && file.signature->line == 0)

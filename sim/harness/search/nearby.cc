@@ -80,7 +80,7 @@ bool has_recorded_words(const RecordedFailure& record, const Violated& violated,
                         const Scenario& scenario) {
   if (record.match) return true;
   const Likeness likeness = record.likeness_of(violated, scenario);
-  return likeness <= Likeness::moved && likeness != Likeness::reworded;
+  return likeness <= Likeness::guessed && likeness != Likeness::reworded;
 }
 
 bool is_hit(const NodeKind& kind, const SoughtFailure& failure, const Sort& sort,

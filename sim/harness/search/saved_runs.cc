@@ -99,6 +99,9 @@ class KeptRuns {
       else if (!is_skipped_)
         kept_.outcome = KeptOutcome::passes;
     }
+    if (own_) known.warn_of_guesses(own_->failure, own_->run.scenario, kept_.caveats);
+    for (const FailingRun& run : others_)
+      known.warn_of_guesses(*run.result.violated(), run.scenario, kept_.caveats);
     if (own_ && !file_.is_known)
       kept_.covered_by =
           known.file_at(kept_.check, known.place_of(own_->failure, own_->run.scenario));
@@ -156,12 +159,14 @@ class KeptRuns {
   // Gives the file the signature that its failure has now. With a `match`, it needs one only once.
   void follow(const Violated& failure, const Scenario& scenario) {
     RecordedFailure& record = sought_.record;
-    if (record.match &&
-        (!record.old_name || record.likeness_of(failure, scenario) > Likeness::moved))
-      return;
+    const Likeness likeness = record.likeness_of(failure, scenario);
+    if (record.match && (!record.old_name || likeness > Likeness::moved)) return;
+    if (file_.is_known && likeness == Likeness::guessed) return;  // it may be another bug
     if (record.old_name) kept_.migrated_from = record.values.hidden_in(file_.place);
     Signature signature = signature_of(failure, scenario);
     if (record.old_name && file_.is_known && !record.match) keep_narrow(signature);
+    if (record.old_name && record.signature)
+      record.signature->wording = renamed(*record.old_name, failure, scenario).wording;
     record.old_name.reset();
     // A known file keeps its wording, so that a sweep can tell if another message replaces it.
     if (file_.is_known && record.signature && signature.line == 0) {
@@ -208,6 +213,7 @@ class KeptRuns {
 
   void search_near(const KnownFailures& known, std::size_t files) {
     sought_.known = known;
+    if (sought_.record.old_name) sought_.record.old_name->has_passed = true;
     // All shards must learn where a known failure has moved, to count it under the same place.
     const Shard shard = file_.is_known ? Shard() : options_.plan.shard;
     // The files of a group have much the same scenarios, so each needs other seeds.

@@ -139,6 +139,7 @@ bool Tally::add_broken(const PlannedRun& run, RunResult result) {
   const std::optional<reports::ReplayResult> told =
       story_with_cause(kind_, scenarios_[run.scenario], run.seed, result, history_);
   ++result_.violations;
+  known_.warn_of_guesses(*result.violated(), scenarios_[run.scenario], result_.observations);
   const bool is_first_of_scenario = ++result_.scenarios[run.scenario].violations == 1;
   std::set<std::string> places;
   bool is_news = false;

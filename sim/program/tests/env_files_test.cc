@@ -142,13 +142,17 @@ TEST_CASE_FIXTURE(EnvFiles, "env files: a failure that was saved with a secret s
   CHECK_FALSE(is_known());
 }
 
-TEST_CASE_FIXTURE(EnvFiles, "env files: a failure stays known without .env, as in CI") {
+TEST_CASE_FIXTURE(EnvFiles, "env files: without .env, as in CI, a placeholder is only a guess") {
   REQUIRE(run("rm .env") == 0);
   const std::string hidden = "cannot lock {secret:PHRASE}";
-  make_node("", "cannot lock Acme");
-  save_as_known(hidden, hidden);
-  CHECK(is_known());
-  make_node("", "cannot lock a log");
+  for (const std::string words : {"Acme", "a log"})
+    for (const std::string match : {"", R"(lock \{secret:PHRASE\}$)"}) {
+      make_node("", "cannot lock " + words);
+      save_as_known(hidden, hidden, match);
+      CHECK(is_known());
+      CHECK((says("unset_placeholder") && says("the value of PHRASE")));
+    }
+  make_node("", "cannot open a log");
   save_as_known(hidden, hidden);
   CHECK_FALSE(is_known());
 }

@@ -2,8 +2,10 @@
 
 #include <algorithm>
 #include <cctype>
+#include <set>
 #include <span>
 #include <sstream>
+#include <utility>
 
 #include "sim/support/endings/groups.h"
 #include "sim/support/text/strings.h"
@@ -60,23 +62,30 @@ Names words_with_values(const std::string& pattern, const std::string& other, bo
   return words;
 }
 
-// Returns whether `word` is `saved`, with some text for each kAnyValue.
-bool may_be_word(const std::string& saved, const std::string& word) {
-  if (!saved.contains(kAnyValue)) return saved == word;
+// Returns whether `words` are `saved`, with some text for each kAnyValue.
+bool may_be_word(const std::string& saved, std::span<const std::string> words) {
+  if (!saved.contains(kAnyValue)) return words.size() == 1 && saved == words[0];
   const std::string before = saved.substr(0, saved.find(kAnyValue)),
-                    after = saved.substr(saved.rfind(kAnyValue) + 1);
+                    after = saved.substr(saved.rfind(kAnyValue) + 1), &first = words.front(),
+                    &last = words.back();
   // If the value is an absolute folder, without_numbers() leaves only the file's name.
-  return word == "*" || (after.starts_with('/') && word == before + without_folder(after)) ||
-         (word.starts_with(before) && word.ends_with(after) &&
-          word.size() > before.size() + after.size());
+  if (words.size() == 1 && after.starts_with('/') && first == before + without_folder(after))
+    return true;
+  return (first == "*" || first.starts_with(before)) && (last == "*" || last.ends_with(after)) &&
+         (words.size() > 1 || first == "*" || first.size() > before.size() + after.size());
 }
 
-// A * replaces all words with digits in a row, and so matches several placeholders.
-bool may_be_words(std::span<const std::string> saved, std::span<const std::string> seen) {
-  if (saved.empty() || seen.empty()) return saved.empty() && seen.empty();
-  return may_be_word(saved[0], seen[0]) &&
-         (may_be_words(saved.subspan(1), seen.subspan(1)) ||
-          (seen[0] == "*" && may_be_words(saved.subspan(1), seen)));
+bool may_be_words(const Names& saved, std::span<const std::string> seen) {
+  std::set<std::size_t> starts{0};  // where in `seen` the next saved word may begin
+  for (const std::string& word : saved)
+    for (const std::size_t from : std::exchange(starts, {}))
+      for (std::size_t to = from + 1; to <= seen.size(); ++to) {
+        if (!may_be_word(word, seen.subspan(from, to - from))) continue;
+        starts.insert(to);
+        // A * replaces all words with digits in a row, and so matches several placeholders.
+        if (seen[to - 1] == "*") starts.insert(to - 1);
+      }
+  return starts.contains(seen.size());
 }
 
 // A value is hidden only while a variable or a secret has it.
@@ -85,9 +94,11 @@ Likeness compare_patterns(const std::string& saved, const std::string& seen,
   if (saved == seen) return Likeness::identical;
   if (values == nullptr) return Likeness::related;
   for (const bool has_stars : {false, true}) {
+    bool is_guess = false;
     // A value that is still hidden would show as a placeholder, so no * replaces it.
     const auto saved_value = [&](const std::string& placeholder) {
       const std::string value = values->value_of(placeholder);
+      is_guess = is_guess || value.empty();
       if (value.empty()) return std::string(1, kAnyValue);
       return has_stars && values->hidden_in(value) != value ? std::string("{hidden}") : value;
     };
@@ -97,7 +108,7 @@ Likeness compare_patterns(const std::string& saved, const std::string& seen,
     };
     if (may_be_words(words_with_values(saved, seen, has_stars, saved_value),
                      words_with_values(seen, saved, has_stars, seen_value)))
-      return Likeness::moved;
+      return is_guess ? Likeness::guessed : Likeness::moved;
   }
   return Likeness::related;
 }
@@ -193,6 +204,15 @@ Likeness compare(const Signature& one, const Signature& other, const Secrets* va
                    compare_files(one.file, other.file), compare_lines(one, other),
                    compare_functions(one.functions, other.functions), compare_waits(one, other),
                    compare_wordings(one.wording, other.wording)});
+}
+
+std::vector<std::string> unset_placeholders(std::string_view text, const Secrets& values) {
+  Names unset;
+  for (; !text.empty(); text.remove_prefix(1))
+    if (const std::string one(text.substr(0, length_of_placeholder(text)));
+        !one.empty() && values.value_of(one).empty() && !std::ranges::contains(unset, one))
+      unset.push_back(one);
+  return unset;
 }
 
 std::string place_text(const Signature& signature) {

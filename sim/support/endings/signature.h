@@ -6,7 +6,8 @@
 // - A caller has left the stack or come back, as happens with tail calls.
 // - Its functions have moved out of a file that no longer exists.
 // - A value is hidden in only one of the two messages. A placeholder then matches the present
-//   value of its secret or variable. Only if that is unset, as in CI, does it match any one word.
+//   value of its secret or variable. If that is unset, as in CI, it may be any words, but the
+//   match is then only a guess.
 //
 // A known segfault stays known if a sanitizer catches it, unless the sanitizer reports an earlier
 // error, such as a use after free.
@@ -79,6 +80,7 @@ enum class Likeness : std::uint8_t {
   // Within one build these are two groups. But an edit, other flags, another checkout or other
   // variables can turn one into the other.
   moved,
+  guessed,  // at most moved, if a placeholder without a value stands for the other's words
   related,  // only the check and the cause of a loss are equal
   different,
 };
@@ -88,6 +90,9 @@ enum class Likeness : std::uint8_t {
 Likeness compare(const Signature& one, const Signature& other, const Secrets* values = nullptr);
 
 inline bool is_same_group(Likeness likeness) { return likeness <= Likeness::reworded; }
+
+// Returns each $NAME or {secret:NAME} of `text` that has none of the `values`.
+std::vector<std::string> unset_placeholders(std::string_view text, const Secrets& values);
 
 // Returns the name of the signature's group, without its check unless that is all it has:
 // "kv (db): src/log.c: Segmentation fault, in trim, called by compact". Equal names mean the same

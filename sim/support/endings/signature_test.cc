@@ -68,20 +68,24 @@ Likeness saved_and_seen(const char* saved, const char* seen, const Secrets& valu
   return compare({.message = saved}, {.message = seen}, &values);
 }
 
-TEST_CASE("signature: a placeholder without a value matches any one word") {
-  CHECK(saved_and_seen("$PGUSER is locked", "postgres is locked") == moved);
+TEST_CASE("signature: a placeholder without a value matches any words, as a guess") {
+  CHECK(saved_and_seen("$PGUSER is locked", "postgres is locked") == guessed);
+  CHECK(saved_and_seen("[$APP] is locked", "[Order Service] is locked") == guessed);
+  CHECK(saved_and_seen("[$APP] is locked", "[Order * is locked") == guessed);
+  CHECK(saved_and_seen("[$APP] is locked", "Order Service] is locked") == related);
+  CHECK(saved_and_seen("$APP is locked", "is locked") == related);
   CHECK(saved_and_seen("$PGUSER is locked", "postgres is gone") == related);
   CHECK(saved_and_seen("no user [$PGUSER]", "no user []") == related);
-  CHECK(saved_and_seen("$TEXT", "postgres is gone") == related);
+  CHECK(saved_and_seen("$TEXT", "postgres is gone") == guessed);
   CHECK(both_ways({.message = "$PGUSER is locked"}, {.message = "ann is locked"}) == related);
 }
 
 TEST_CASE("signature: such a word may be a number, a folder, or a part of a word") {
-  CHECK(saved_and_seen("bind {secret:IP} {secret:PORT} fails", "bind * fails") == moved);
+  CHECK(saved_and_seen("bind {secret:IP} {secret:PORT} fails", "bind * fails") == guessed);
   CHECK(saved_and_seen("bind {secret:IP} twice fails", "bind * fails") == related);
-  CHECK(saved_and_seen("no '{secret:DATA}/wal/log'", "no 'log'") == moved);
+  CHECK(saved_and_seen("no '{secret:DATA}/wal/log'", "no 'log'") == guessed);
   CHECK(saved_and_seen("no '{secret:DATA}/wal/log'", "no 'catalog'") == related);
-  CHECK(saved_and_seen("{secret:USER}:{secret:PW}", "ann:{secret:PW}") == moved);
+  CHECK(saved_and_seen("{secret:USER}:{secret:PW}", "ann:{secret:PW}") == guessed);
 }
 
 TEST_CASE("signature: a placeholder with a value matches only that value") {

@@ -104,21 +104,6 @@ bool is_well_known(std::string_view value) {
   return std::ranges::contains(kWords, ascii_lower(value));
 }
 
-bool reveals(std::string_view text, std::string_view hidden) {
-  constexpr std::string_view kPlaceholder = "{secret:";
-  std::size_t open = hidden.find(kPlaceholder);
-  if (open == hidden.npos || !text.starts_with(hidden.substr(0, open))) return false;
-  for (std::size_t end = open;;) {
-    text.remove_prefix(end);
-    hidden.remove_prefix(std::min(hidden.find('}', open), hidden.size() - 1) + 1);
-    open = hidden.find(kPlaceholder);
-    if (open == hidden.npos) return text.ends_with(hidden);
-    end = text.find(hidden.substr(0, open));
-    if (end == text.npos) return false;
-    end += open;
-  }
-}
-
 void Secrets::add(const std::string& name, const std::string& value) {
   declared_.insert(name);
   add_found(name, value);

@@ -20,9 +20,6 @@ inline constexpr std::size_t kLongValueBytes = 8;
 // as "true" or "root". Hiding it protects nothing, and makes messages unreadable.
 bool is_well_known(std::string_view value);
 
-// Returns whether `text` is `hidden` with any text in place of each {secret:NAME}, if it has some.
-bool reveals(std::string_view text, std::string_view hidden);
-
 // A name may have several values. The password of a URL is also hidden alone, as NAME.password.
 class Secrets {
  public:
