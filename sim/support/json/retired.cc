@@ -17,8 +17,6 @@ constexpr RetiredRow kRetired[] = {
     {UsersFile::cluster, "doubt_timeout_ms"},
     {UsersFile::scenario, "cluster.doubt_timeout_ms"},
     {UsersFile::scenario, "cluster.doubt_timeout_us"},
-    {UsersFile::scenario, "variations.cluster.doubt_timeout_ms"},
-    {UsersFile::scenario, "variations.cluster.doubt_timeout_us"},
     {UsersFile::scenario, "cluster.has_identity"},
     {UsersFile::saved_failure, "former_place"},
     {UsersFile::saved_failure, "functions"},
@@ -57,8 +55,13 @@ void drop_at(JsonValue& value, std::string_view path, std::string_view word) {
 }  // namespace
 
 JsonValue without_retired(UsersFile kind, JsonValue whole) {
-  for (const RetiredRow& row : kRetired)
-    if (row.file == kind) drop_at(whole, row.path, row.word);
+  for (const RetiredRow& row : kRetired) {
+    if (row.file != kind) continue;
+    drop_at(whole, row.path, row.word);
+    // A variation has the keys of its scenario.
+    if (kind == UsersFile::scenario)
+      drop_at(whole, std::string("variations.").append(row.path), row.word);
+  }
   return whole;
 }
 

@@ -21,6 +21,12 @@ TEST_CASE("retired: a key is dropped only at its path, and in its kind of file")
   CHECK(read_as(UsersFile::system, text) == text);
 }
 
+TEST_CASE("retired: a key of a scenario is dropped from each of its variations, too") {
+  CHECK(read_as(UsersFile::scenario, R"({"variations": [{"cluster": {"has_identity": true}},
+                {"cluster": {"doubt_timeout_ms": 5, "nodes": 3}}]})") ==
+        R"({"variations": [{"cluster": {}}, {"cluster": {"nodes": 3}}]})");
+}
+
 TEST_CASE("retired: a word is dropped from its list, and takes the key along if it was alone") {
   CHECK(read_as(UsersFile::system, R"({"allow": ["vanished_failure", "few_seeds"]})") ==
         R"({"allow": ["few_seeds"]})");
