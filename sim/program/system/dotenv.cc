@@ -62,7 +62,7 @@ bool take_dotenv_value(std::string_view& rest, bool is_compose, DotenvVariable& 
       plain.substr(0, std::min(plain.find(" #"), is_compose ? kNowhere : plain.find("\t#"))));
   if (!starts_with_any(rest, {"\"", "'"})) return true;
   const std::size_t close = closing_quote_in(rest, is_compose || rest[0] == '"');
-  if (close == kNowhere) return !is_compose;
+  if (close == kNowhere) return false;
   to.quote = rest[0];
   to.value = without_escapes(std::string(rest.substr(1, close - 1)), to.quote, is_compose);
   rest.remove_prefix(close);
@@ -107,7 +107,7 @@ Dotenv parse_dotenv(std::string_view text, DotenvDialect dialect, const Variable
         one.lacks_variable = !result.unset.empty();
         is_read = is_read && !result.is_refused;
       }
-      if (is_read) file.variables.push_back(one);
+      if (is_read || !is_compose) file.variables.push_back(one);
     } else if (const auto value = is_read ? outside(one.name) : std::nullopt) {
       file.variables.push_back({one.name, *value, number, '\''});
     }

@@ -33,7 +33,7 @@ struct Dotenv {
   // Returns the values of those variables whose names have only letters, digits and `_`.
   TextsByName environment() const;
 
-  std::vector<DotenvVariable> variables;
+  std::vector<DotenvVariable> variables;  // foreman also takes a line whose quote is not closed
   std::map<std::size_t, std::string> unreadable;  // these lines, by their numbers
 };
 

@@ -45,8 +45,11 @@ TEST_CASE("dotenv: a quoted value of several lines is read whole") {
   CHECK(all.find("D")->line == 7);
 }
 
-TEST_CASE("dotenv: a quote that is not closed takes no later line") {
-  CHECK(as_foreman("A=\"one\nB=\"two\"\nC='three\nD=\"four\\").environment() ==
+TEST_CASE("dotenv: a quote that is not closed makes its line unreadable, and no later one") {
+  const Dotenv file = as_foreman("A=\"one\nB=\"two\"\nC='three\nD=\"four\\");
+  CHECK(file.unreadable ==
+        std::map<std::size_t, std::string>{{1, "A=\"one"}, {3, "C='three"}, {4, "D=\"four\\"}});
+  CHECK(file.environment() ==
         TextsByName{{"A", "\"one"}, {"B", "two"}, {"C", "'three"}, {"D", "\"four\\"}});
 }
 

@@ -94,7 +94,7 @@ class SecretsReader {
                                   " can't be read; write NAME=VALUE or a # comment" +
                                   (dialect == DotenvDialect::compose
                                        ? ", close each quote and ${...}, and set what that requires"
-                                       : ""));
+                                       : ", and close each quote"));
     if (to_.all_secrets.files.insert(file).second)
       for (auto one = dotenv.variables.rbegin(); one != dotenv.variables.rend(); ++one)
         found_.emplace_back(one->name, one->value);

@@ -189,6 +189,15 @@ TEST_CASE_FIXTURE(EnvFiles, "env files: a value of several lines arrives, and ${
   CHECK(err.find("line 5") == std::string::npos);
 }
 
+TEST_CASE_FIXTURE(EnvFiles, "env files: a quote that is not closed is an error, with its line") {
+  make_node("", "locked", R"(, "env_file": ".env")");
+  for (const std::string lines : {"MODE=\"madeup\n", "MODE='madeup\nNAME='b'\n"}) {
+    write(".env", "A=1\n" + lines);
+    CHECK(run("$Q replay s.json system.json") == 2);
+    CHECK((says(".env, line 2 can't be read") && !says("madeup")));
+  }
+}
+
 TEST_CASE_FIXTURE(EnvFiles, "env files: a missing one is an error, and fixes no saved failure") {
   std::string keys = R"(, "env_file": "named")", removal = "rm named";
   const std::string by_secret =
