@@ -48,6 +48,21 @@ bool is_ignored(const std::string& file) {
   return !sim::ignored_files_among({path}, path.parent_path()).empty();
 }
 
+bool is_json(const std::string& file) { return sim::ascii_lower(file).ends_with(".json"); }
+
+// As ComposeProject::public_files. Compose does not say from which file it has a value, and
+// `include` and `extends` may name any.
+std::optional<std::vector<std::string>> public_files_for(const std::string& file) {
+  const auto paths =
+      is_json(file) ? std::nullopt
+                    : sim::public_files_around(fs::absolute(file).parent_path(), {".yaml", ".yml"});
+  if (!paths && !is_ignored(file)) return {};
+  std::vector<std::string> texts;
+  for (const std::string& path : paths.value_or({}))
+    texts.push_back(sim::program::host::contents_of(path));
+  return texts;
+}
+
 // Returns the file that `docker compose up` would merge with this one, or an empty string.
 std::string override_for(const fs::path& file) {
   if (file.stem() != "compose" && file.stem() != "docker-compose") return {};
@@ -81,8 +96,7 @@ void refuse_unchosen_profiles(const std::string& file, std::vector<std::string> 
 ComposeProject read_compose(const std::string& file) {
   using Command = std::vector<std::string>;
   using sim::reading::parse_json;
-  if (sim::ascii_lower(file).ends_with(".json"))
-    return {parse_json(sim::reading::read_text_file(file), file)};
+  if (is_json(file)) return {parse_json(sim::reading::read_text_file(file), file)};
   sim::reading::InputFile(file).read(1);  // says why, if it can't be read
   const std::string second = override_for(file);
   for (Command words : {Command{"docker", "compose"}, Command{"docker-compose"}}) {
@@ -90,7 +104,6 @@ ComposeProject read_compose(const std::string& file) {
     probe.emplace_back("version");
     if (!sim::run_tool(probe).has_succeeded) continue;
     words.insert(words.end(), {"--file", file});
-    Command alone = words;
     if (!second.empty()) words.insert(words.end(), {"--file", second});
     words.emplace_back("config");
     const Command config = words;
@@ -108,12 +121,6 @@ ComposeProject read_compose(const std::string& file) {
     words.emplace_back("--no-interpolate");
     if (const auto raw = sim::run_tool(words); raw.has_succeeded)
       project.written = parse_json(raw.output, file);
-    if (!second.empty() && is_ignored(second)) {
-      alone.insert(alone.end(), {"config", "--format", "json", "--no-interpolate"});
-      const auto raw = sim::run_tool(alone);
-      project.tracked =
-          raw.has_succeeded ? parse_json(raw.output, file) : sim::reading::JsonValue();
-    }
     return project;
   }
   throw BadInput(
@@ -139,7 +146,7 @@ int init_from_compose(const std::string& compose_file, const std::string& out,
   ComposeProject project = read_compose(compose_file);
   const fs::path folder = fs::absolute(out).lexically_normal().parent_path();
   const fs::path dotenv = fs::path(compose_file).replace_filename(".env");
-  if (is_ignored(compose_file)) project.tracked = JsonValue();
+  project.public_files = public_files_for(compose_file);
   const std::string copies =
       fs::path(kSecretsFolder) / fs::path(out).filename().replace_extension(".env");
   const OutsideValues values =

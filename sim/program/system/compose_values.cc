@@ -100,6 +100,23 @@ Dotenv dotenv_of_compose(const std::string& file, const VariableLookup& outside)
   return parse_dotenv(with_plain_lines(host::contents_of(file)), DotenvDialect::compose, outside);
 }
 
+// Returns the words and signs of `text`, each between blanks. It omits what YAML and Compose change
+// when they read a value: quotes, escapes, line breaks, indentation, and the case of `True`.
+std::string tokens_of(std::string_view text) {
+  std::string tokens = " ";
+  for (std::size_t at = 0; at < text.size(); ++at) {
+    const char one = text[at];
+    if (is_in_variable_name(one)) {
+      tokens += one;
+      continue;
+    }
+    if (!tokens.ends_with(' ')) tokens += ' ';
+    if (!std::string_view(" \t\r\n\"'\\").contains(one)) tokens += {one, ' '};
+    if (one == '\\' && starts_with_any(text.substr(at + 1), {"n", "r", "t"})) ++at;
+  }
+  return ascii_lower(tokens.ends_with(' ') ? tokens : tokens + ' ');
+}
+
 class ValueTaker {
  public:
   ValueTaker(const ComposeProject& project, const ComposePlaces& places,
@@ -108,7 +125,10 @@ class ValueTaker {
         places_(places),
         not_secret_(not_secret),
         dotenv_(dotenv_of_compose(places.dotenv, host::variable)),
-        lookup_(lookup_with(host::variable, dotenv_)) {}
+        lookup_(lookup_with(host::variable, dotenv_)) {
+    if (project.public_files)
+      for (const std::string& text : *project.public_files) public_tokens_ += tokens_of(text);
+  }
 
   // Returns the words that replace those of `path`.
   std::vector<std::string> take(const std::vector<std::string>& given, const KeyPath& path) {
@@ -119,10 +139,10 @@ class ValueTaker {
       if (const std::string source = source_in_env_files(path, given.front()); !source.empty())
         return {placeholder(name_, source, with_single_dollars(given.front()))};
     const bool is_expanded_alike = expanded(written) == given;
-    const std::vector<WrittenWord> tracked =
-        project_.tracked ? written_at(*project_.tracked, path) : written;
+    const std::vector<WrittenWord> traced = written;
     if (!is_expanded_alike) {
-      if (!project_.tracked && !written.empty() && std::ranges::none_of(written, has_variable))
+      if (!written.empty() && std::ranges::none_of(written, has_variable) &&
+          std::ranges::all_of(given, std::bind_front(&ValueTaker::is_in_public_file, this)))
         return given;
       written.clear();
       for (const std::string& word : given) written.push_back({word});
@@ -130,7 +150,8 @@ class ValueTaker {
     std::vector<std::string> words;
     for (const WrittenWord& word : written) {
       const std::vector<InterpolationPart> parts = parts_of_interpolation(word.text);
-      const bool is_public = std::ranges::contains(tracked, word.text, &WrittenWord::text) ||
+      const bool is_public = (std::ranges::contains(traced, word.text, &WrittenWord::text) &&
+                              is_in_public_file(word.text)) ||
                              (path[2] == "healthcheck" && words.empty()) || is_option(word.text) ||
                              std::ranges::all_of(parts, is_bare_variable);
       const std::string text = is_public ? with_placeholders(parts) : copy(word.text);
@@ -147,6 +168,9 @@ class ValueTaker {
   OutsideValues made;
 
  private:
+  bool is_in_public_file(const std::string& text) const {
+    return !project_.public_files || public_tokens_.contains(tokens_of(text));
+  }
   static bool is_option(const std::string& word) {
     return word.starts_with("--") &&
            word.find_first_not_of("-abcdefghijklmnopqrstuvwxyz") == word.npos;
@@ -274,6 +298,7 @@ class ValueTaker {
   const std::set<std::string>& not_secret_;
   const Dotenv dotenv_;
   const VariableLookup lookup_;
+  std::string public_tokens_;
   TextsByName meanings_;  // by the name of a secret
   std::string name_;      // for a copy of the present value
 };

@@ -1,14 +1,15 @@
 // Keeps the values from outside of a compose file out of the system file that `init` writes.
 //
 // Each expression such as ${SYNC:-always} goes into `secrets` as it is written, so each later
-// command expands it as Compose would (secrets_reader.h). A value is copied instead if it is in a
-// file that git ignores, or if that expansion does not give what Compose gives now.
+// command expands it as Compose would (secrets_reader.h). A value is copied instead if no public
+// file has it, or if that expansion does not give what Compose gives now.
 #pragma once
 
 #include <filesystem>
 #include <optional>
 #include <set>
 #include <string>
+#include <vector>
 
 #include "sim/linux/interface/system_command.h"
 #include "sim/support/json/json_value.h"
@@ -20,8 +21,8 @@ struct ComposeProject {
   reading::JsonValue resolved;
   // With --no-interpolate. Without it, values are recognised in .env and in the shell.
   std::optional<reading::JsonValue> written = {};
-  // If git ignores one of its files: what `written` would be without that file.
-  std::optional<reading::JsonValue> tracked = {};
+  // The contents of the files that are known to be public. Without it, all of its files are.
+  std::optional<std::vector<std::string>> public_files = {};
 };
 
 struct ComposePlaces {

@@ -31,13 +31,11 @@ struct ComposeValues : Programs {
       const Json real = Json::parse(out).at("services").at("db");
       for (const auto& [key, value] : given.items()) CHECK(real.at(key) == value);
     } else {
-      write("alone", project_of(written).dump());
       written.merge_patch(overriding);
       write("written", project_of(written).dump());
       write("given", project_of(given).dump());
       write("tools/docker", R"(#!/bin/sh
-          case $* in *override*--no-interpolate) cat written;; *--no-interpolate) cat alone;;
-                     *) cat given;; esac)");
+          case $* in *--no-interpolate) cat written;; *) cat given;; esac)");
       run("chmod +x tools/docker");
     }
     REQUIRE_MESSAGE(run("rm -f system.json; PATH=$PWD/tools:$PATH " + shell +
@@ -67,7 +65,7 @@ struct ComposeValues : Programs {
 
   bool has_compose = false;
   std::string shell;                 // variables for each command
-  Json overriding = Json::object();  // the service in compose.override.yaml
+  Json overriding = Json::object();  // what other files add to the service
 };
 
 TEST_CASE_FIXTURE(ComposeValues, "compose values: a node gets what Compose makes of each form") {
@@ -193,6 +191,37 @@ TEST_CASE_FIXTURE(ComposeValues,
   CHECK(gets("[--token=madeup-token]"));
   CHECK(run("$Q replay calm system.json --exec 'echo is madeup-token'") == 0);
   CHECK(says("is {secret:db_command"));
+}
+
+TEST_CASE_FIXTURE(ComposeValues,
+                  "compose values: git tells whether those of a further file are public" *
+                      Needs{"git"}) {
+  overriding = {{"environment", {{"KEY", "madeup-key"}, {"TEXT", "it's \"a\" b\tc\nd"}}}};
+  write("more.yaml", R"(services:
+  db:
+    environment:
+      KEY: madeup-key
+      TEXT: "it's \"a\"
+        b\tc\nd"
+)");
+  const auto is_written = [this] {
+    init({{"extends", {{"file", "more.yaml"}, {"service", "db"}}}}, overriding);
+    CHECK(gets("KEY=madeup-key"));
+    const std::string system = text_of("system.json");
+    CHECK(system.contains("madeup-key") == !system.contains("secret:"));
+    return system.contains("madeup-key");
+  };
+  CHECK(is_written());  // there is no repository
+  run("git init -q");
+  CHECK(is_written());
+  write(".gitignore", "more.yaml\n");
+  CHECK_FALSE(is_written());
+
+  if (!has_compose) return;
+  write("compose.yaml", "include: [more.yaml]\nservices: {api: {image: api, command: [shown]}}\n");
+  REQUIRE_MESSAGE(
+      run("echo '    image: db' >>more.yaml; rm system.json; $Q init compose.yaml") == 0, err);
+  CHECK(run("grep shown system.json && ! grep madeup system.json") == 0);
 }
 
 TEST_CASE_FIXTURE(ComposeValues, "compose values: a pack has those that came from the shell") {
