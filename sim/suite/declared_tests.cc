@@ -48,9 +48,8 @@ bool is_ctest(const Invocation& tool) {
   return without_folder(without_env(tool).words.front()) == "ctest";
 }
 
-ToolResult ask_tool(Arguments words, const Arguments& options) {
+ToolResult ask_tool(Arguments words) {
   words.insert(words.begin(), "env");
-  words.insert(words.end(), options.begin(), options.end());
   return run_tool(std::move(words));
 }
 
@@ -80,7 +79,10 @@ struct CtestEntry {
 using CtestEntries = std::multimap<std::string, CtestEntry>;  // by name
 
 CtestEntries entries_of_ctest(const Invocation& tool) {
-  const ToolResult result = ask_tool(tool.words, {"--show-only=json-v1"});
+  // A word of the user's before our option could take it as a value, and the tests would run.
+  Arguments words = tool.words;
+  words.insert(words.end() - std::ssize(without_env(tool).words) + 1, "--show-only=json-v1");
+  const ToolResult result = ask_tool(words);
   const std::size_t begin = ('\n' + result.output).find("\n{");
   if (!result.has_succeeded || begin == std::string::npos) refuse_listing(result);
   CtestEntries entries;
@@ -138,10 +140,13 @@ void run_by_ctest(const std::string& name, const CtestEntries& entries, Invocati
        {"-R", "-tests-regex", "-E", "-exclude-regex", "-L", "-label-regex", "-LE", "-label-exclude",
         "-I", "-tests-information", "-repeat", "-repeat-until-fail"})
     take_option(words, option);
-  for (const char* const flag : {"-U", "--union", "--rerun-failed"}) std::erase(words, flag);
-  words.insert(words.end(),
-               {"-R", "^(" + join(names, "|") + ")$", "--output-on-failure", "--no-tests=error"});
-  std::ranges::copy(ctest_report_options(), std::back_inserter(words));
+  for (const char* const flag : {"-U", "--union", "--rerun-failed"}) {
+    const auto end = end_of_options(words);
+    words.erase(std::remove(words.begin(), end, flag), end);
+  }
+  add_options(words,
+              {"-R", "^(" + join(names, "|") + ")$", "--output-on-failure", "--no-tests=error"});
+  add_options(words, ctest_report_options());
   test.declared->skip_patterns = {" - " + names.front() + R"( \(Skipped\)$)"};
 }
 
@@ -224,13 +229,13 @@ std::string meson_selector(const JsonValue& declaration, const Arguments& words)
 void run_by_meson(const JsonValue& declaration, Invocation& test) {
   Arguments& words = test.words;
   take_option(words, "-slice");
+  words.erase(end_of_options(words), words.end());  // further names of tests
   remove_positionals(words, {"-C", "-j", "-k", "-t", "--exclude", "--logbase", "--max-lines",
                              "--maxfail", "--no-suite", "--num-processes", "--repeat", "--setup",
                              "--suite", "--test-args", "--timeout-multiplier"});
   words.insert(words.begin() + 1, {"test", meson_selector(declaration, words)});
-  words.insert(words.end(),
-               {"--no-rebuild", "--repeat=1", "--timeout-multiplier=0", "--print-errorlogs"});
-  std::ranges::copy(meson_report_options(), std::back_inserter(words));
+  add_options(words, {"--no-rebuild", "--repeat=1", "--timeout-multiplier=0", "--print-errorlogs"});
+  add_options(words, meson_report_options());
   test.declared->skip_patterns = {"^Skipped: +[1-9]"};
 }
 
@@ -268,8 +273,9 @@ Built tests_of_meson(const Invocation& tool) {
   Arguments words = tool.words;
   take_option(words, "-maxfail");
   words.insert(words.begin(), "MALLOC_PERTURB_=165");  // or Meson would draw one at random
-  const ToolResult result = ask_tool(words, {kMesonWrapper, "--repeat=1", "--timeout-multiplier=0",
-                                             "--logbase", fs::path(logs.path()) / "log"});
+  add_options(words, {kMesonWrapper, "--repeat=1", "--timeout-multiplier=0", "--logbase",
+                      fs::path(logs.path()) / "log"});
+  const ToolResult result = ask_tool(words);
   std::string entries;
   for (const fs::directory_entry& log : fs::directory_iterator(logs.path()))
     if (log.path().extension() == ".json") entries += contents_of(log);
@@ -286,10 +292,10 @@ Built tests_of_meson(const Invocation& tool) {
 }  // namespace
 
 bool declares_tests(const Arguments& words) {
-  const Arguments own = without_env({words, {}}).words;
+  Arguments own = without_env({words, {}}).words;
   const auto has_any = [&own](StringList options) {
-    return std::ranges::any_of(
-        own, [&](const std::string& word) { return starts_with_any(word, options); });
+    return std::any_of(own.begin(), end_of_options(own),
+                       [&](const std::string& word) { return starts_with_any(word, options); });
   };
   const std::string program = without_folder(own.front());
   if (program == "ctest")
@@ -300,7 +306,7 @@ bool declares_tests(const Arguments& words) {
 }
 
 Invocation without_building(Invocation tool) {
-  if (!is_ctest(tool)) tool.words.emplace_back("--no-rebuild");
+  if (!is_ctest(tool)) add_options(tool.words, {"--no-rebuild"});
   return tool;
 }
 

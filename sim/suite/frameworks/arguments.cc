@@ -6,9 +6,15 @@
 
 namespace quorate::sim::program {
 
+Arguments::iterator end_of_options(Arguments& words) { return std::ranges::find(words, "--"); }
+
+void add_options(Arguments& words, const Arguments& options) {
+  words.insert(end_of_options(words), options.begin(), options.end());
+}
+
 std::string take_option(Arguments& words, const std::string& name) {
   std::string value;
-  for (auto word = words.begin() + 1; word != words.end();) {
+  for (auto word = words.begin() + 1; word != words.end() && *word != "--";) {
     const std::string option = word->substr(word->starts_with("--") ? 1 : 0);
     const int count = option.starts_with(name + '=')              ? 1
                       : option == name && word + 1 != words.end() ? 2
@@ -20,8 +26,11 @@ std::string take_option(Arguments& words, const std::string& name) {
 }
 
 void remove_positionals(Arguments& words, StringList valued) {
-  for (std::size_t at = 0; (at = first_positional(words, valued)) < words.size();)
-    words.erase(words.begin() + static_cast<std::ptrdiff_t>(at));
+  for (;;) {
+    const auto word = words.begin() + static_cast<std::ptrdiff_t>(first_positional(words, valued));
+    if (word >= end_of_options(words)) return;
+    words.erase(word);
+  }
 }
 
 std::size_t first_positional(const Arguments& words, StringList valued) {

@@ -10,6 +10,13 @@ namespace quorate::sim::program {
 
 using Arguments = std::vector<std::string>;  // the first one is the program
 
+// Returns the position of "--", or else the end. The words from there on are not options, and the
+// next three functions leave them alone.
+Arguments::iterator end_of_options(Arguments& words);
+
+// Adds `options` after the user's own, which they may override.
+void add_options(Arguments& words, const Arguments& options);
+
 // Removes each `NAME=VALUE` and `NAME VALUE`, and returns the last value. The name "-x" also
 // matches "--x".
 std::string take_option(Arguments& words, const std::string& name);

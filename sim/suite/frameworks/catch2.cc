@@ -51,7 +51,7 @@ class CatchTests : public Framework {
     std::string pattern = with_backslashes(test.name, R"(\,[]"~)");
     if (starts_with_any(pattern, {"-", "/"})) pattern.insert(0, "\\");
     if (pattern.starts_with("exclude:")) pattern.front() = '*';  // no escape hides that word
-    launch.words.push_back(pattern);
+    add_options(launch.words, {pattern});
   }
 
  protected:
@@ -70,7 +70,7 @@ class Catch2Version2 final : public CatchTests {
   std::vector<ListedTest> list(Launch launch, const Lister& run) const override {
     constexpr int kHighestExitCode = 255;
     remove_reporters(launch);
-    launch.words.emplace_back("--list-test-names-only");
+    add_options(launch.words, {"--list-test-names-only"});
     const Outputs outputs = run(launch, /*may_fail=*/true);
     std::vector<ListedTest> listed;
     for (const std::string& line : outputs.lines)
@@ -120,7 +120,7 @@ class Catch2Version3 final : public CatchTests {
 
   std::vector<ListedTest> list(Launch launch, const Lister& run) const override {
     remove_reporters(launch);
-    launch.words.insert(launch.words.end(), {"--list-tests", xml_reporter()});
+    add_options(launch.words, {"--list-tests", xml_reporter()});
     std::vector<ListedTest> listed;
     for (const XmlElement& one : xml_elements(run(launch, false).file(kFile)))
       if (one.name == "Name") listed.push_back({one.text});
@@ -129,7 +129,7 @@ class Catch2Version3 final : public CatchTests {
 
   void ask_for_results(Launch& launch) const override {
     remove_reporters(launch);
-    launch.words.insert(launch.words.end(), {"--reporter=console", xml_reporter()});
+    add_options(launch.words, {"--reporter=console", xml_reporter()});
   }
 
   TestResults results(const Outputs& outputs) const override {

@@ -35,12 +35,12 @@ class GoogleTests final : public Framework {
   }
 
   void ask_for_results(Launch& launch) const override {
-    launch.words.push_back("--gtest_output=xml:" + exchange_path(kFile));
+    add_options(launch.words, {"--gtest_output=xml:" + exchange_path(kFile)});
   }
 
   void select(Launch& launch, const ListedTest& test) const override {
     for (const char* const name : {kShards, kShard}) launch.variables.erase(name);
-    launch.words.push_back("--gtest_filter=" + test.name);
+    add_options(launch.words, {"--gtest_filter=" + test.name});
   }
 
   TestResults results(const Outputs& outputs) const override {

@@ -37,6 +37,7 @@ class RustTests final : public Framework {
 
   void select(Launch& launch, const ListedTest& test) const override {
     Arguments& words = launch.words;
+    words.erase(end_of_options(words), words.end());  // further filters
     remove_positionals(words, {"--skip", "--test-threads", "--logfile", "--shuffle-seed", "-Z"});
     for (const char* const flag : {"--exact", "--nocapture"})
       if (!std::ranges::contains(words, flag)) words.emplace_back(flag);

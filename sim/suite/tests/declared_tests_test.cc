@@ -93,6 +93,18 @@ TEST_CASE_FIXTURE(Declared,
   CHECK(place.starts_with("orders: Segmentation fault"));
 }
 
+TEST_CASE_FIXTURE(Declared, "ctest: the words after -- are the tests', and none runs for real" *
+                                Needs{"ctest"}) {
+  write("t.sh", "touch ran; test \"$*\" = '-R x -U -D'");
+  configure_cmake(R"(add_test(plain sh ${CMAKE_SOURCE_DIR}/t.sh)
+    add_test(by_ctest sh ${CMAKE_SOURCE_DIR}/t.sh)
+    set_tests_properties(by_ctest PROPERTIES FAIL_REGULAR_EXPRESSION never))");
+  CHECK(outcomes("--seeds 1 -- ctest --test-dir build -- -R x -U -D") ==
+        "exit 0; by_ctest passed; plain passed");
+  sweep("--seeds 1 -- ctest --test-dir build --output-log");  // it lacks its value
+  CHECK_FALSE(std::filesystem::exists(path() / "build/ran"));
+}
+
 TEST_CASE_FIXTURE(Declared, "ctest: tests that --for leaves out have not passed" * Needs{"ctest"}) {
   configure_cmake("foreach(n RANGE 99)\nadd_test(t${n} /bin/true)\nendforeach()");
   CHECK(sweep("--for 1ms -- ctest --test-dir build") == 4);
@@ -116,6 +128,7 @@ TEST_CASE_FIXTURE(Suites, "meson: it builds and selects, and its keywords hold" 
         "exit 1; built passed; must passed; must #2 failed; place passed; skips skipped (exit code "
         "77); tap_cut failed; tap_right passed; tap_wrong failed");
   CHECK(outcomes("--seeds 1 -- meson test place", "cd build;") == "exit 0; place passed");
+  CHECK(outcomes("--seeds 1 -- meson test -C build -- place") == "exit 0; place passed");
   CHECK(sweep("-- meson test -C none") == 2);
 }
 
