@@ -141,6 +141,7 @@ int run_one_test(TestCommand subject, const RunArguments& arguments) {
   if (!files.empty()) copy.emplace(files);
   const sim::RunResult run = run_in_new_process(kind, scenario, seed);
   copy.reset();
+  if (run.is_bad_input()) throw BadInput(run.cannot_run());
   if (const auto& reason = run.coverage.skip_reason) {
     complain(reports::printable("the test is skipped" + (reason->empty() ? "" : ": " + *reason)));
     return kUndecided;

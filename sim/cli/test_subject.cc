@@ -142,6 +142,7 @@ std::unique_ptr<TestKind> load_tests(const TestCommand& subject,
   if (subject.test.date.empty())
     kind->options.date = sim::program::date_after_files_in(
         sim::program::project_of(std::filesystem::current_path()), std::time(nullptr));
+  if (!subject.chosen.empty()) kind->options.named_test = *stored.begin();
   for (const std::string& notice : kind->load(subject.words, stored))
     complain(reports::printable(notice));
   return kind;

@@ -13,7 +13,8 @@ namespace quorate::cli {
 
 // These throw BadInput, ScenarioError and CannotRun.
 
-// `stored` names the tests for which earlier sweeps have saved failures.
+// `stored` names the tests for which earlier sweeps have saved failures. If `subject` has
+// chosen a test, it names only that one.
 std::unique_ptr<sim::program::TestKind> load_tests(const TestCommand& subject,
                                                    const std::set<std::string>& stored);
 // Loads the test of a single run. Changes to the test's folder, and warns if the sweep had

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "sim/harness/world/cannot_run.h"
 #include "sim/support/json/line_pattern.h"
 #include "sim/support/text/strings.h"
 #include "sim/support/text/wording.h"
@@ -114,6 +115,10 @@ RunOutcome outcome_of(const Test& test, const Outputs& outputs, const TestResult
   }
   const FrameworkTraits& traits = test.program->framework()->traits;
   const TestResult* const result = gravest_result(test, results);
+  if (test.is_assumed && result == nullptr &&
+      (has_failed ? std::ranges::contains(traits.usage_exit_codes, exit_code_in(outputs))
+                  : results.is_complete))
+    throw FaultySystem("the command has no test " + reading::in_quotes(test.name));
   if (has_failed && !has_only_skipped(traits, outputs, results))
     return outcome_of_failure(test, outputs, results);
 

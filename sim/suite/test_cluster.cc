@@ -46,7 +46,7 @@ class TestCluster final : public BlackBoxCluster {
     });
     machine_ = program.start(*test_, {run.plan->world.seed, date}, timing_.speed(), exchanged_);
     machine_->is_traced = run.recorder != nullptr;
-    if (test_->together_of() > 0) machine_->watch_concurrency(*program.framework());
+    if (is_together()) machine_->watch_concurrency(*program.framework());
     return BlackBoxCluster::begin(run);
   }
   HeldServer make(const ServerSettings& /*settings*/) override {
@@ -81,9 +81,9 @@ class TestCluster final : public BlackBoxCluster {
       export_changes(machine_->users_files(), test_->program->disk().end(), options_.files_to);
     conclude();
   } catch (CannotRun& why) {  // the tests that have ended by then keep their results
-    if (test_->together_of() > 0) {
+    if (is_together()) {
       const Outputs outputs = machine_->outputs();
-      note_each_test(outputs, test_->program->framework()->results(outputs));
+      note_each_test(outputs, results_in(outputs));
       why.tests = together_;
     }
     throw;
@@ -124,17 +124,26 @@ class TestCluster final : public BlackBoxCluster {
   }
 
  private:
+  bool is_together() const { return test_->scope == Test::Scope::together; }
+
+  TestResults results_in(const Outputs& outputs) {
+    const Framework* const framework = test_->program->framework();
+    const TestResults results = framework != nullptr ? framework->results(outputs) : TestResults();
+    if (options_.on_results) test_ = &options_.on_results(results);
+    return results;
+  }
+
   void advance() try {
     const std::uint64_t printed = machine_->machine().bytes_printed;
     machine_->advance();
     // The limit on busy loops is meant for one test, and a framework prints between its tests.
-    if (test_->together_of() > 0 && machine_->machine().bytes_printed > printed)
+    if (is_together() && machine_->machine().bytes_printed > printed)
       machine_->kernel().counted_passes = 0;
   } catch (CannotRun& limit) {  // such as that of a loop without a call
     add_waits(waits_on(machine_->kernel(), machine_->machine(), failure_details_),
               failure_details_);
     limit.waits = failure_details_.waits;
-    if (test_->together_of() == 0 || dynamic_cast<CannotRunAny*>(&limit) != nullptr ||
+    if (!is_together() || dynamic_cast<CannotRunAny*>(&limit) != nullptr ||
         dynamic_cast<FaultySystem*>(&limit) != nullptr)
       throw;
     CannotRun advised(limit.what() + std::string(kAdviceOnTogether));
@@ -167,11 +176,10 @@ class TestCluster final : public BlackBoxCluster {
   }
 
   void conclude() {
-    const Framework* const framework = test_->program->framework();
     const Outputs outputs = machine_->outputs();
-    const TestResults results = framework != nullptr ? framework->results(outputs) : TestResults();
+    const TestResults results = results_in(outputs);
     judge(outputs, results);
-    if (test_->together_of() > 0) note_each_test(outputs, results);
+    if (is_together()) note_each_test(outputs, results);
   }
 
   void note_each_test(const Outputs& outputs, const TestResults& results) {
@@ -191,7 +199,7 @@ class TestCluster final : public BlackBoxCluster {
   void judge(const Outputs& outputs, const TestResults& results) {
     const Framework* const framework = test_->program->framework();
     if (!machine_->status()) return violate(blame(*test_, results, hang(time_limit())));
-    if (test_->scope == Test::Scope::together && run().plan->world.seed == 0)
+    if (is_together() && run().plan->world.seed == 0)
       remarks_ = differences_from_list(*test_->program, results);
 
     const bool has_failed = judge_end(machine_->process_end(), {}) == Judgement::violation;
@@ -251,10 +259,9 @@ class TestCluster final : public BlackBoxCluster {
       failures.insert(failures.begin(), hang);
       return failures;
     }
-    CannotRun endless(hang.sentence + machine_->gaps().caveat() +
-                      (test_->scope == Test::Scope::together
-                           ? kAdviceOnTogether
-                           : "; --time-limit sets a limit at which it fails"));
+    CannotRun endless(
+        hang.sentence + machine_->gaps().caveat() +
+        (is_together() ? kAdviceOnTogether : "; --time-limit sets a limit at which it fails"));
     endless.waits = failure_details_.waits;
     throw CannotRun(endless);
   }

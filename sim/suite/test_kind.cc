@@ -1,10 +1,15 @@
 #include "sim/suite/test_kind.h"
 
+#include <ranges>
+
 #include "reports/model/sweep_result.h"
 #include "reports/model/test_outcome.h"
 #include "sim/harness/explain/repository_path.h"
+#include "sim/harness/run/brancher.h"
+#include "sim/harness/run/packed_result.h"
 #include "sim/harness/run/runs.h"
 #include "sim/harness/scenario/scenario_format.h"
+#include "sim/harness/search/scenario_source.h"
 #include "sim/harness/world/cannot_run.h"
 #include "sim/harness/world/choice.h"
 #include "sim/linux/cpu/processor.h"
@@ -18,8 +23,41 @@
 #include "sim/support/text/strings.h"
 #include "sim/support/text/wording.h"
 #include "sim/support/text/words.h"
+#include "sim/support/workers/supervisor.h"
 
 namespace quorate::sim::program {
+
+void members(Packing& each, ListedTest& of) {
+  each.all_of(of, of.name, of.selector, of.skip_reason, of.has_failed);
+}
+
+namespace {
+
+bool lists_by_running(const TestProgram& program) {
+  return program.framework() != nullptr && program.framework()->traits.lists_by_running;
+}
+
+// The tests that a run of all of them has reported.
+struct ReportedTests {
+  std::vector<ListedTest> tests;  // in the order of Coverage::tests
+  bool is_complete = false;
+};
+
+void members(Packing& each, ReportedTests& of) { each.all_of(of, of.tests, of.is_complete); }
+
+// Returns an entry for each of the program's single tests, given one for each of `reported`.
+std::vector<reports::RunTogether> for_each_test(const TestProgram& program,
+                                                const std::vector<ListedTest>& reported,
+                                                const std::vector<reports::RunTogether>& entries) {
+  std::map<std::string, reports::RunTogether> by_name;
+  for (const auto& [test, entry] : std::views::zip(reported, entries)) by_name[test.name] = entry;
+  std::vector<reports::RunTogether> all;
+  for (const Test& test : program.tests())
+    if (test.is_listed()) all.push_back(by_name[test.listed.name]);
+  return all;
+}
+
+}  // namespace
 
 TestKind::TestKind()
     : NodeKind("quorate", {.code = KindTraits::Code::loaded,
@@ -53,8 +91,10 @@ std::vector<std::string> TestKind::load(const Arguments& words,
     programs_.front().take_as_one_test();
   else if (is_tool)
     notices = load_built_programs();
-  else
+  else if (!lists_by_running(typed))
     programs_.front().list_tests(/*may_select_none=*/false);
+  else if (!programs_.front().take_named(options.named_test))
+    list_by_running(programs_.front());
   take_tests();
   if (!shell_variables_.names.empty()) notices.push_back(notice_of(shell_variables_));
   return notices;
@@ -68,6 +108,8 @@ void TestKind::load_program(Invocation program, std::string prefix) {
   TestProgram& only = programs_.emplace_back(*invocation_, std::move(prefix), options);
   if (options.is_whole)
     only.take_as_one_test();
+  else if (lists_by_running(only))
+    list_by_running(only);
   else
     only.list_tests_if_possible(/*may_select_none=*/false);
   take_tests();
@@ -79,6 +121,50 @@ TextsByName TestKind::secrets_in_arguments(const TestProgram& program) const {
   for (const auto& [text, name] : parts_of_argument(join(program.invocation().words, " "), secrets))
     if (!name.empty()) found[(secrets.hidden_in(text).starts_with('$') ? "$" : "") + name] = text;
   return found;
+}
+
+// Makes the run of "(all together)" with seed 0, which learns its tests from its own results.
+void TestKind::list_by_running(TestProgram& program) {
+  const auto run_all_tests = [&](std::uint64_t) {  // in a worker, whose changes do not last
+    options.runs_together = true;
+    options.time_limit.reset();  // it is for each test, and their number is not known yet
+    options.on_results = [&](const TestResults& results) -> const Test& {
+      ReportedTests reported{.tests = {}, .is_complete = results.is_complete};
+      for (const TestResult& one : results.tests)
+        reported.tests.push_back(
+            {.name = one.name, .has_failed = one.state == TestResult::State::failed});
+      program.take_listed(reported.tests, /*runs_one_together=*/true);
+      take_tests();
+      for (auto&& [listed, test] : std::views::zip(reported.tests, program.tests()))
+        listed = test.listed;
+      send_part(packed(reported));
+      return program.tests().back();
+    };
+    program.take_listed({}, /*runs_one_together=*/true);
+    take_tests();
+    return packed(Brancher(*this).run({find_scenario(*this, program.tests().back().name), 0}));
+  };
+  ReportedTests reported;
+  RunResult run = without_verdict(kCalledOff);
+  WorkerSettings settings = options.workers;
+  settings.on_part = [&](std::string_view part) { reported = unpacked<ReportedTests>(part); };
+  const auto take = [&run](JobResult&& job) {
+    run = result_or_no_verdict(job);
+    return false;
+  };
+  run_in_workers(1, run_all_tests, take, settings);
+
+  if (reported.is_complete && !reported.tests.empty())
+    program.take_listed(reported.tests, run.has_failed() && !reported.tests.front().has_failed);
+  else
+    program.list_tests(/*may_select_none=*/false);
+  if (program.tests().empty() || program.tests().back().together_of() == 0) return;
+  const auto tests = static_cast<std::int64_t>(program.tests().back().together_of());
+  if (options.time_limit &&
+      (run.is_given_up() || (run.ended_at - Time()).us() / tests >= options.time_limit->us()))
+    return;  // under that limit it would have had another end
+  run.coverage.tests = for_each_test(program, reported.tests, run.coverage.tests);
+  prepared_.runs_with_seed_0[program.tests().back().name] = std::move(run);
 }
 
 void TestKind::take_tests() {
@@ -98,7 +184,7 @@ void TestKind::take_tests() {
       std::set<std::string>{"node", "nodejs", "java"}.contains(programs_.front().file_name());
   scenario_text_ = test_scenario_text({options.demands, options.without, has_jit});
   // Only now, so that runs see the folder as a replay will: with the sweep's reports in it.
-  installed_files_ = InstalledFile::share();
+  if (!options.on_results) installed_files_ = InstalledFile::share();
 }
 
 std::vector<std::string> TestKind::load_built_programs() {

@@ -2,6 +2,7 @@
 #pragma once
 
 #include "sim/harness/run/node_kind.h"
+#include "sim/harness/run/prepared.h"
 #include "sim/suite/test_program.h"
 
 namespace quorate::sim::program {
@@ -32,6 +33,7 @@ class TestKind final : public NodeKind {
   std::string repro(const std::string& file, std::uint64_t seed) const override;
   std::string subject(std::span<const Scenario> scenarios) const override;
   reports::SystemId system_id() const override;
+  Prepared prepare(const std::vector<Scenario>& /*scenarios*/) const override { return prepared_; }
   std::unique_ptr<Cluster> make_cluster() const override;
   void diagnose(const Scenario& scenario, const Violated& seen,
                 reports::ReplayResult& story) const override;
@@ -48,6 +50,7 @@ class TestKind final : public NodeKind {
 
  private:
   std::vector<std::string> load_built_programs();
+  void list_by_running(TestProgram& program);
   void take_tests();
   const Arguments& typed_words() const;
   // The options that change a run.
@@ -61,6 +64,7 @@ class TestKind final : public NodeKind {
   std::map<std::string, const Test*> tests_;  // by name
   reports::ShellVariables shell_variables_;   // stand for secrets in the printed commands
   std::string scenario_text_;
+  Prepared prepared_;
   std::shared_ptr<void> installed_files_;
   mutable RunTiming::WeightsByTest weights_;  // kept here, since each run has a new cluster
   mutable std::map<std::string, std::uint64_t> failed_seeds_;

@@ -12,6 +12,9 @@
 
 namespace quorate::sim::program {
 
+struct Test;         // test_program.h
+struct TestResults;  // framework.h
+
 // The default limit of virtual time. A run that takes longer has no verdict.
 inline constexpr Duration kUsualTimeLimit = milliseconds(3'600'000);
 
@@ -27,11 +30,15 @@ struct TestOptions {
   WorkerSettings workers = {};  // for auxiliary runs, such as the one that lists the tests
   std::string pack = {};        // the file from which the test is loaded, if any
   std::set<std::string> stored_tests = {};  // those that saved failures or --test refer to
+  std::string named_test = {};              // set if no other test is needed
 
   // These are for a single run.
   std::string files_to = {};
   std::function<void(int, std::string_view)> on_output = {};
   bool is_debugged = false;
+  // For the run that lists the tests: takes them from its results, and returns the new "(all
+  // together)", which then is what has run.
+  std::function<const Test&(const TestResults&)> on_results = {};
 };
 
 }  // namespace quorate::sim::program

@@ -35,6 +35,12 @@ constexpr std::uint64_t kImagesPerBlock = kCheckpointsPerBlock, kSeedsPerBlock =
 constexpr std::uint64_t kSeedsPerNewStart = 32;
 constexpr std::size_t kLongestTestName = 1000;
 constexpr int kNoStatus = -1;  // of a run that could not be made; its only line says why
+constexpr const char* kNoName = "(no name)";
+constexpr const char* kTogether = "(all together)";
+
+std::size_t start_of_parameters(const std::string& name) {
+  return std::min(name.find_first_of("[ "), name.size());
+}
 
 // The first seed of its block that has this image.
 std::uint64_t seed_of_image(std::uint64_t seed) {
@@ -100,7 +106,7 @@ std::string TestProgram::name_for(const std::string& listed) const {
     return reports::printable(prefix_ + reading::shown(text, kLongestTestName));
   };
   if (options_.stored_tests.contains(named(listed))) return named(listed);
-  const std::size_t parameters = std::min(listed.find_first_of("[ "), listed.size());
+  const std::size_t parameters = start_of_parameters(listed);
   return named(listed.substr(0, parameters) + passwords_.hidden_in(listed.substr(parameters)));
 }
 
@@ -116,18 +122,36 @@ void TestProgram::take_as_one_test() {
   if (invocation_.declared) tests_.front().name = invocation_.declared->name;
 }
 
-void TestProgram::list_tests(bool may_select_none) {
-  if (framework_ == nullptr) return take_as_one_test();
+// A test that can be taken by its name alone must run the same way whether or not it has siblings.
+void TestProgram::take_listed(const std::vector<ListedTest>& all, bool runs_one_together) {
+  tests_.clear();
   std::map<std::string, int> uses;
-  for (const ListedTest& listed : list(launch_)) {
-    std::string name = name_for(listed.name.empty() ? "(no name)" : listed.name);
+  for (const ListedTest& listed : all) {
+    std::string name = name_for(listed.name.empty() ? kNoName : listed.name);
     if (const int use = ++uses[name]; use > 1) name += " #" + std::to_string(use);
     tests_.push_back({name, Test::Scope::selected, this, listed});
   }
   std::ranges::sort(tests_, {}, &Test::name);
-  if (tests_.size() == 1) tests_.front().scope = Test::Scope::only;
-  if (tests_.size() > 1 && options_.runs_together)
-    tests_.push_back({prefix_ + "(all together)", Test::Scope::together, this});
+  if (tests_.size() == 1 && !framework_->traits.lists_by_running)
+    tests_.front().scope = Test::Scope::only;
+  if ((tests_.size() > 1 || runs_one_together) && options_.runs_together)
+    tests_.push_back({prefix_ + kTogether, Test::Scope::together, this});
+}
+
+bool TestProgram::take_named(const std::string& name) {
+  // These are the traces that name_for() may leave.
+  const bool may_be_changed =
+      name.size() >= kLongestTestName || contains_any(name, {"\\", "?"}) ||
+      contains_any(name.substr(start_of_parameters(name)), {"$", "{secret:"});
+  if (name.empty() || name == kNoName || name == kTogether || may_be_changed || host::is_file(name))
+    return false;
+  tests_ = {{name, Test::Scope::selected, this, {name}, /*is_assumed=*/true}};
+  return true;
+}
+
+void TestProgram::list_tests(bool may_select_none) {
+  if (framework_ == nullptr) return take_as_one_test();
+  take_listed(list(launch_));
   if (tests_.empty() && has_tests_without_list(may_select_none)) add_unlisted_tests();
 }
 

@@ -25,6 +25,7 @@ struct Test {
   Scope scope = Scope::whole;
   const TestProgram* program = nullptr;
   ListedTest listed = {};
+  bool is_assumed = false;  // the user has named it, and no list has shown that it exists
 
   bool is_listed() const { return scope == Scope::selected || scope == Scope::only; }
   // Returns the number of tests if the scope is `together`, and otherwise 0.
@@ -54,8 +55,13 @@ class TestProgram {
   TestProgram(const TestProgram&) = delete;
   TestProgram& operator=(const TestProgram&) = delete;
 
-  // Call one of these three. They throw BadInput and CannotRun.
+  // Each of these five sets tests(). They throw BadInput and CannotRun.
   void take_as_one_test();
+  // `runs_one_together` gives even fewer than two tests the one that runs them together.
+  void take_listed(const std::vector<ListedTest>& all, bool runs_one_together = false);
+  // Takes only the test of that name, without a list. Returns false if the name does not tell which
+  // test that is. Requires FrameworkTraits::lists_by_running.
+  bool take_named(const std::string& name);
   // tests() stays empty if a build tool has started a program without tests. With
   // `may_select_none`, it also stays empty if the user's filter selects none.
   void list_tests(bool may_select_none);

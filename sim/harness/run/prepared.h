@@ -9,6 +9,7 @@
 
 #include "reports/model/drill.h"
 #include "reports/model/observation.h"
+#include "sim/harness/run/run_result.h"
 #include "sim/harness/run/tours.h"
 
 namespace quorate::sim {
@@ -38,6 +39,9 @@ struct Prepared {
   std::vector<PlannedDrill> drills = {};
   reports::Observations warnings = {};
   std::vector<std::string> allowed_warnings = {};  // by name
+  // The runs that the kind had to make already, by scenario. A sweep counts them instead of making
+  // them again. They have not seen the sweep's own reports, so their digests may not repeat.
+  std::map<std::string, RunResult> runs_with_seed_0 = {};
 };
 
 }  // namespace quorate::sim

@@ -77,6 +77,11 @@ class Schedule {
   std::vector<PlannedRun> next_round(std::int64_t elapsed_us);
   // Guesses `count` costly runs that will follow this round, for workers that would otherwise idle.
   std::vector<PlannedRun> likely_after(std::vector<PlannedRun> round, std::size_t count) const;
+  // Returns whether `run` is the one that its scenario gets next.
+  bool is_next(const PlannedRun& run) const {
+    const Lane& lane = lanes_[run.scenario];
+    return lane.left > 0 && lane.seeds[lane.runs] == run.seed;
+  }
   // Schedules no more runs of `scenario`. The rest of the round must be planned again.
   void drop(std::size_t scenario) { lanes_[scenario].left = 0; }
   // Called when `test` fails. Its first 16 runs then take priority over other tests, even in the

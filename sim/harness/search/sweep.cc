@@ -35,6 +35,13 @@ void favour_failed_tests(const Violated& violated, const std::vector<Scenario>& 
       schedule.favour(static_cast<std::size_t>(test - tests.begin()));
 }
 
+// Returns the scenario's entry in Prepared::runs_with_seed_0, or null.
+const RunResult* prepared_run(const SweepStart* start, const Scenario& scenario) {
+  if (start == nullptr) return nullptr;
+  const auto found = start->prepared.runs_with_seed_0.find(scenario.file);
+  return found == start->prepared.runs_with_seed_0.end() ? nullptr : &found->second;
+}
+
 }  // namespace
 
 Sweeper::Sweeper(const NodeKind& kind, const std::vector<Scenario>& scenarios,
@@ -276,6 +283,12 @@ reports::SweepResult Sweeper::run(const std::function<std::int64_t()>& reserve_u
     const std::int64_t now_us = elapsed_us();
     return !schedule_.changes_order(now_us) && continues && !schedule_.is_out_of_time(now_us);
   };
+  for (std::size_t i = 0; i < scenarios_.size(); ++i)
+    if (const RunResult* const made = prepared_run(start_, scenarios_[i]);
+        made != nullptr && schedule_.is_next({i, 0})) {
+      take({i, 0}, *made);
+      cheapest_.reset();  // its digest may not repeat
+    }
   while (!options_.jobs.is_interrupted() && !is_spoiled_) {
     const std::vector<PlannedRun> round = schedule_.next_round(elapsed_us());
     if (round.empty()) break;
@@ -321,7 +334,8 @@ reports::SweepResult Sweeper::result(bool is_interrupted) {
   if (!is_interrupted) return sum;
   sum.resume = earlier_ ? earlier_->resume : reports::Resume{options_.build};
   for (const reports::Resume::Sample& sample : tally_.samples())
-    if (!earlier_ || earlier_->scenarios[sample.scenario].runs == 0)
+    if ((!earlier_ || earlier_->scenarios[sample.scenario].runs == 0) &&
+        prepared_run(start_, scenarios_[sample.scenario]) == nullptr)
       sum.resume->samples.push_back(sample);
   return sum;
 }

@@ -39,7 +39,7 @@ std::vector<ListedTest> Framework::list_by_running(Launch launch, const Lister& 
   ask_for_results(launch);
   std::vector<ListedTest> listed;
   for (const TestResult& test : results(run(launch, /*may_fail=*/true)).tests)
-    listed.push_back({.name = test.name, .has_failed = test.state == TestResult::State::failed});
+    listed.push_back({test.name});
   return listed;
 }
 

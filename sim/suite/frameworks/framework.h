@@ -86,6 +86,9 @@ struct FrameworkTraits {
   std::vector<int> usage_exit_codes = {};
   int nothing_ran_exit_code = 0;       // the exit code if all selected tests were skipped
   std::string_view hidden_bytes = {};  // bytes that mark lines for results(), hidden from users
+  // A run of all tests gives their names, and select() needs only a name. Framework::list() is then
+  // only for a command whose run does not get through all tests.
+  bool lists_by_running = false;
   // Whether the framework supports Framework::wait_for_choice().
   bool can_wait = false;
 
@@ -123,7 +126,8 @@ class Framework {
   const FrameworkTraits traits;
 
  protected:
-  // For a framework that can't list its tests: runs the whole command, and returns those that ran.
+  // For a framework that can't list its tests: runs the whole command, and returns those that it
+  // reports. `launch` must keep the tests' own code from running.
   std::vector<ListedTest> list_by_running(Launch launch, const Lister& run) const;
 };
 

@@ -37,16 +37,23 @@ std::string junit_method_of(const XmlElement& test, const std::string& id) {
 
 class JunitTests final : public Framework {
  public:
-  JunitTests() : Framework({.was_one_test = true, .usage_exit_codes = {255}}) {}
+  JunitTests()
+      : Framework({.was_one_test = true, .usage_exit_codes = {255}, .lists_by_running = true}) {}
 
+  // Before 1.10 there is no dry run. But Jupiter fails to start with an unknown strategy, and its
+  // report then has all its tests.
   std::vector<ListedTest> list(Launch launch, const Lister& run) const override {
+    launch.words.insert(launch.words.begin() + 1,
+                        {"-Djunit.platform.launcher.dryRun.enabled=true",
+                         "-Djunit.jupiter.execution.parallel.enabled=true",
+                         "-Djunit.jupiter.execution.parallel.config.strategy=none"});
     return list_by_running(std::move(launch), run);
   }
 
   void ask_for_results(Launch& launch) const override {
     take_option(launch.words, "-reports-dir");
     take_option(launch.words, "-details");  // so that it prints its summary
-    launch.words.push_back("--reports-dir=" + kExchangeFolder);
+    add_options(launch.words, {"--reports-dir=" + kExchangeFolder});
   }
 
   void select(Launch& launch, const ListedTest& test) const override {
@@ -62,7 +69,7 @@ class JunitTests final : public Framework {
     std::erase_if(words, [](const std::string& word) {
       return word.starts_with("-javaagent:") && contains_any(between(word, ":", "="), {"jacoco"});
     });
-    words.push_back("--select-method=" + test.name);
+    add_options(words, {"--select-method=" + test.name});
   }
 
   TestResults results(const Outputs& outputs) const override {

@@ -47,16 +47,16 @@ void remove_coverage(Launch& launch) {
 
 class NodeTests final : public Framework {
  public:
-  NodeTests() : Framework({.was_one_test = true, .usage_exit_codes = {kBadOptionExitCode}}) {}
+  NodeTests()
+      : Framework({.was_one_test = true,
+                   .usage_exit_codes = {kBadOptionExitCode},
+                   .lists_by_running = true}) {}
 
   std::vector<ListedTest> list(Launch launch, const Lister& run) const override {
-    const bool names_files = std::ranges::contains(launch.words, "--test");
-    std::vector<ListedTest> listed = list_by_running(launch, run);
-    for (ListedTest& test : listed)
-      if (const std::string file = test.name.substr(0, test.name.find("::"));
-          names_files && file != test.name && !text_of_script(launch, file).empty())
-        test.selector = file;
-    return listed;
+    launch.files[kPreload] = kFailEachTest;
+    launch.words.insert(launch.words.begin() + 1,
+                        {"--require", exchange_path(kPreload), "--test-force-exit"});
+    return list_by_running(std::move(launch), run);
   }
 
   void ask_for_results(Launch& launch) const override {
@@ -74,11 +74,13 @@ class NodeTests final : public Framework {
     take_option(words, "-test-name-pattern");
     remove_coverage(launch);
     std::string name = test.name;
-    if (!test.selector.empty()) {
+    if (const std::string file = name.substr(0, name.find("::"));
+        std::ranges::contains(words, "--test") && file != name &&
+        !text_of_script(launch, file).empty()) {
       take_option(words, "-test-shard");
       words.resize(first_file_of_node(words));
-      words.push_back(test.selector);
-      name.erase(0, test.selector.size() + 2);
+      words.push_back(file);
+      name.erase(0, file.size() + 2);
       if (name.empty()) return;
     }
     words.insert(words.begin() + 1,
@@ -92,6 +94,12 @@ class NodeTests final : public Framework {
  private:
   static constexpr int kBadOptionExitCode = 9;
   static constexpr const char* kReporter = "quorate_reporter.js";
+  static constexpr const char* kPreload = "quorate_list.js";
+  // Fails each test before it begins, except in a process that only starts those of the files.
+  static constexpr const char* kFailEachTest = R"(
+      if (process.env.NODE_TEST_CONTEXT || !process.execArgv.includes('--test') ||
+          /isolation[= ]none/.test(process.execArgv.join(' ')))
+        require('node:test').beforeEach(() => { throw new Error('only listed'); });)";
 };
 
 }  // namespace

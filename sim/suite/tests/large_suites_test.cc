@@ -8,6 +8,7 @@
 #include "sim/harness/search/result_file.h"
 #include "sim/harness/search/scenario_source.h"
 #include "sim/harness/search/sweep.h"
+#include "sim/harness/search/sweep_start.h"
 #include "sim/suite/test_kind.h"
 #include "sim/suite/tests/suites_fixture.h"
 
@@ -169,6 +170,25 @@ TEST_CASE_FIXTURE(LargeSuite, "large suites: Node says which tests have waited" 
   sweep_in_short_time({"node", "t.js"}, 1);
   CHECK(later_tests() == "sleeps");
   CHECK(says("9 passed (3 only together with the others)"));
+}
+
+TEST_CASE_FIXTURE(LargeSuite, "large suites: the run that lists Node's tests is not made again" *
+                                  Needs{"node"}) {
+  write("t.js", R"(for (const name of "ab")
+    require("node:test").test(name, () => require("assert").ok(!require("fs").existsSync("late")));)");
+  load({"node", "t.js"});
+  write("late", "");
+  const auto failures_with = [this](Shard shard) {
+    const SweepOptions options{
+        .plan = {.last_seed = 0, .shard = shard}, .jobs = {1}, .keep_going = true, .progress = {}};
+    const SweepStart start = start_sweep(kind, default_scenarios(kind), true, options);
+    std::string text;
+    for (const reports::SweptScenario& test : Sweeper(kind, start, options).run().scenarios)
+      text += std::to_string(test.violations) + '/' + std::to_string(test.runs) + ' ';
+    return text;
+  };
+  CHECK(failures_with({}) == "1/1 1/1 0/1 ");
+  CHECK(failures_with({.number = 2, .count = 2}) == "0/0 1/1 0/0 ");
 }
 
 }  // namespace large_suites_test

@@ -181,7 +181,7 @@ TEST_CASE_FIXTURE(Suites, "node:test: files, suites and subtests" * Needs{"node"
         "exit 1; a.test.js::(1 + 1) is 2 passed; a.test.js::later skipped (no database); "
         "a.test.js::wrong failed; b.test.js::wrong passed; (all together) failed");
   CHECK(nlohmann::json::parse(out).at("failures").size() == 1);
-  CHECK(sweep("--for 1ms -- node --test") == 1);  // its only run is of the test that has failed
+  CHECK(sweep("--for 1ms -- node --test") == 1);  // its only run has listed the tests
   write("c.test.js", "throw new Error('broken');");
   CHECK(sweep("--seeds 1 -- node --test b.test.js c.test.js") == 1);
   write("c.test.js", "require('assert').ok(true);");
@@ -189,6 +189,37 @@ TEST_CASE_FIXTURE(Suites, "node:test: files, suites and subtests" * Needs{"node"
   write("c.test.js", R"(require("node:test").test("leaves", () => process.exit(0));)");
   CHECK(sweep("--seeds 1 -- node --test c.test.js") == 4);
   CHECK(outcomes("--seeds 2 -- node b.test.js") == "exit 0; wrong passed");
+}
+
+TEST_CASE_FIXTURE(Suites, "node:test: an endless test costs only its own verdict" * Needs{"node"}) {
+  write("a.test.js", R"(const { test } = require("node:test");
+    test("endless", () => { for (;;); });
+    test("next", () => {});)");
+  write("b.test.js", R"(require("node:test").test("wrong", () => { throw Error("no"); });)");
+  CHECK(outcomes("--seeds 1 -- node --test") ==
+        "exit 1; a.test.js::endless undecided; a.test.js::next passed; b.test.js::wrong failed; "
+        "(all together) undecided");
+}
+
+TEST_CASE_FIXTURE(Suites, "node:test: a named test needs no list" * Needs{"node"}) {
+  write("a.test.js", R"(require("node:test").test("flips", () => {
+    if (Date.now() % 2) throw Error("odd " + Date.now()); });)");
+  REQUIRE(sweep("--seeds 8 --failures saved -- node --test") == 1);
+  const std::string failing_run = printed_command();
+  write("b.test.js", "for (;;);");  // no list gets past this
+  CHECK(run("$Q replay saved/*.json -- node --test") == 1);
+  CHECK(run(failing_run) == 1);
+  CHECK(run("$Q run --seed 0 --test a.test.js::flops -- node --test") == 2);
+  CHECK(says("has no test \"a.test.js::flops\""));
+}
+
+TEST_CASE_FIXTURE(Suites,
+                  "node:test: the command of one test may fail as a whole" * Needs{"node"}) {
+  write("sum.js", "exports.unused = () => {\n  return 1;\n};");
+  write("a.test.js", R"(require("./sum"); require("node:test").test("right", () => {});)");
+  CHECK(outcomes("--seeds 1 -- node --test --experimental-test-coverage "
+                 "--test-coverage-functions=100") ==
+        "exit 1; a.test.js::right passed; (all together) failed");
 }
 
 TEST_CASE_FIXTURE(Suites, "junit: methods, with their parameters" * Needs{"javac"}) {
@@ -212,6 +243,18 @@ TEST_CASE_FIXTURE(Suites, "junit: methods, with their parameters" * Needs{"javac
         "SumTest#wrong(org.junit.jupiter.api.TestInfo) failed; SumTest$Inner#right passed; "
         "(all together) failed");
   CHECK(nlohmann::json::parse(out).at("failures").size() == 1);
+
+  write("SlowTest.java", R"(import org.junit.jupiter.api.*;
+    class SlowTest {
+      @Test void endless() { for (long n = 1; n != 0;) n += 2; }
+      @Test void right() {}
+    })");
+  REQUIRE_MESSAGE(run("javac" + path + "SlowTest.java") == 0, err);
+  const std::string slow = " -- java -XX:TieredStopAtLevel=1" + path +
+                           "org.junit.platform.console.ConsoleLauncher -c SlowTest";
+  CHECK(outcomes("--seeds 1" + slow) ==
+        "exit 4; SlowTest#endless undecided; SlowTest#right passed; (all together) undecided");
+  CHECK(run("$Q run --seed 0 --test 'SlowTest#left'" + slow) == 2);
 }
 
 TEST_CASE_FIXTURE(Suites, "mocha, jest and vitest: each failed test is named, with its assertion") {
