@@ -194,7 +194,7 @@ TEST_CASE_FIXTURE(EnvFiles, "env files: a quote that is not closed is an error, 
   for (const std::string lines : {"MODE=\"madeup\n", "MODE='madeup\nNAME='b'\n"}) {
     write(".env", "A=1\n" + lines);
     CHECK(run("$Q replay s.json system.json") == 2);
-    CHECK((says(".env, line 2 can't be read") && !says("madeup")));
+    CHECK((says(".env, line 2 can't be read") && !err.contains("madeup")));
   }
 }
 
