@@ -76,6 +76,18 @@ TEST_CASE("frameworks: Catch2 3 says what it has skipped, and where it has crash
         "a passed; b skipped (no disk); c failed; d running; cut short");
 }
 
+TEST_CASE("frameworks: no word that selects a test comes after the user's --") {
+  const auto selected = [](std::string_view marks) {
+    Launch launch{"./t", {"./t", "--", "other"}};
+    framework_with(marks).select(launch, {"a", "1"});
+    return join(launch.words, " ");
+  };
+  CHECK(selected("RUST_TEST_THREADS") == "./t --exact --nocapture a");
+  CHECK(selected("GTEST_SHARD_INDEX") == "./t --gtest_filter=a -- other");
+  CHECK(selected("dt-list-test-cases") == "./t --dt-first=1 --dt-last=1 -- other");
+  CHECK(selected("--allow-running-no-tests") == "./t a -- other");
+}
+
 TEST_CASE("frameworks: a single test of Node or JUnit runs without coverage") {
   const auto selected = [](Launch launch) {
     framework_of(launch, "")->select(launch, {"a"});

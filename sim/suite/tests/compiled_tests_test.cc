@@ -222,8 +222,6 @@ TEST_CASE_FIXTURE(Suites, "rust: its tests, and a list for another runner" * Nee
   CHECK(outcomes("--seeds 1 -- ./sums --exact sum other") ==
         "exit 1; other failed; sum failed; (all together) failed");
   CHECK(nlohmann::json::parse(out).at("failures").size() == 2);
-  CHECK(outcomes("--seeds 1 -- ./sums -- none other") ==
-        "exit 1; other failed; sum_of_none passed; (all together) failed");
   CHECK(sweep("-- ./sums --list --format terse none") == 0);
   CHECK(out == "sum_of_none: test\n");
 }

@@ -174,8 +174,8 @@ TEST_CASE_FIXTURE(LargeSuite, "large suites: Node says which tests have waited" 
 
 TEST_CASE_FIXTURE(LargeSuite, "large suites: the run that lists Node's tests is not made again" *
                                   Needs{"node"}) {
-  write("t.js", R"(for (const name of "ab")
-    require("node:test").test(name, () => require("assert").ok(!require("fs").existsSync("late")));)");
+  write("t.js", R"(const { test } = require("node:test"), assert = require("assert");
+    for (const name of "ab") test(name, () => assert.ok(!require("fs").existsSync("late")));)");
   load({"node", "t.js"});
   write("late", "");
   const auto failures_with = [this](Shard shard) {
