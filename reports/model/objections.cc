@@ -50,6 +50,7 @@ std::string missing_evidence_text(const SweepResult& sweep) {
     using enum WarningName;
     add_once(clauses, std::string(warning.name == idle_node           ? "a node takes no part"
                                   : warning.name == failing_action    ? "an action never succeeds"
+                                  : warning.name == ignored_failure   ? "a script ignores a failure"
                                   : warning.name == unmatched_pattern ? "a pattern never matches"
                                   : warning.name == unset_placeholder ? "a variable is unset"
                                                                       : "an answer is ambiguous") +

@@ -60,7 +60,7 @@ struct Observation {
   std::string abort_message = {};    // empty unless an excused end was an abort or another crash
   bool is_minor = false;             // a sweep shows it only with --details
   // For a waiver: a clause that says why. For the caveat failing_action: the text of its action.
-  // For unset_placeholder: its advice.
+  // For unset_placeholder and ignored_failure: the advice.
   std::string reason = {};
 
   friend auto operator<=>(const Observation&, const Observation&) = default;

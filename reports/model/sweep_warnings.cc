@@ -26,7 +26,8 @@ Warning raised_warning(const Observation& caveat, const SweepResult& sweep) {
     warning.leaves_undecided = true;
     warning.advice = R"(For a cold standby, add "allow": "idle_node" to the system file.)";
   }
-  if (caveat.warning == WarningName::unset_placeholder) {
+  if (caveat.warning == WarningName::unset_placeholder ||
+      caveat.warning == WarningName::ignored_failure) {
     warning.leaves_undecided = true;
     warning.advice = caveat.reason;
   }
@@ -57,7 +58,9 @@ void add_abort_warning(const SweepResult& sweep, std::vector<Warning>& to) {
 
 void add_observed_warnings(const SweepResult& sweep, std::vector<Warning>& to) {
   std::set<std::string> answers;  // of failing actions; those that differ only in numbers are one
+  std::set<std::string> scripts;  // one warning for each, as its command lines may vary without end
   for (const auto& [one, count] : sweep.observations) {
+    if (one.warning == WarningName::ignored_failure && !scripts.insert(one.reason).second) continue;
     if (one.kind == Observation::Kind::caveat &&
         (one.warning != WarningName::failing_action ||
          answers.insert(one.reason + sim::endings::without_numbers(one.text)).second))

@@ -34,6 +34,7 @@ enum class WarningName : std::uint8_t {
   idle_node,
   leftover_data,
   failing_action,
+  ignored_failure,
   endless_elections,
   refused_bind,
   wrong_address,
@@ -64,6 +65,7 @@ inline constexpr std::string_view kWarningNames[] = {"other",
                                                      "idle_node",
                                                      "leftover_data",
                                                      "failing_action",
+                                                     "ignored_failure",
                                                      "endless_elections",
                                                      "refused_bind",
                                                      "wrong_address",
@@ -94,7 +96,8 @@ constexpr std::optional<WarningName> warning_named(std::string_view word) {
 // Returns whether the warning is a sign of a bug in a particular run, which a sweep then names.
 constexpr bool is_about_one_run(WarningName name) {
   return name == WarningName::failing_action || name == WarningName::endless_elections ||
-         name == WarningName::stuck_node || name == WarningName::unfinished_agree;
+         name == WarningName::stuck_node || name == WarningName::unfinished_agree ||
+         name == WarningName::ignored_failure;
 }
 
 // Returns the key under which a sweep records its first run with this observation, in

@@ -127,7 +127,9 @@ reports::Observations ProgramKind::warnings_if_unobserved(const Role& role) cons
 const ScenarioFormat& ProgramKind::format() const { return *format_; }
 
 Scenario ProgramKind::calm() const {
-  return read_scenario(format(), scenarios_.front().text, scenarios_.front().name);
+  Scenario scenario = read_scenario(format(), scenarios_.front().text, scenarios_.front().name);
+  scenario.offers.harmless_signs = find_harmless_signs();
+  return scenario;
 }
 
 std::vector<Scenario> ProgramKind::with_each_choice(const Scenario& scenario) const {
@@ -240,7 +242,42 @@ NodeSet ProgramKind::find_applying_nodes() const try {
   return applying_nodes_.emplace();  // the next run says why
 }
 
+// The trial has enough requests to read back new and overwritten values of each node.
+const std::vector<std::uint64_t>& ProgramKind::find_harmless_signs() const try {
+  constexpr std::int64_t kClients = 4, kKeys = 4, kWrites = 16, kReadsPercent = 75;
+  if (harmless_signs_) return *harmless_signs_;
+  std::vector<std::uint64_t>& signs = harmless_signs_.emplace();
+  if (!system_.speaks_http() || !system_.http_client().statuses.confirmed_body.empty())
+    return signs;
+  const PreflightCache entry = cache("harmless signs");
+  if (const std::optional<std::string> stored = entry.load())
+    return signs = unpacked<std::vector<std::uint64_t>>(*stored);
+  std::set<std::uint64_t> found;
+  bool have_verdicts = true;
+  for (Scenario trial : with_each_choice(calm())) {
+    trial.file = "a trial of the answers to writes";  // for the line of progress
+    const std::int64_t writes = std::min(kWrites, system_.max_writes);
+    trial.workload.writes = {writes, writes};
+    const std::int64_t clients = std::min<std::int64_t>(kClients, system_.max_clients);
+    trial.workload.clients = {clients, clients};
+    if (system_.has_registers() && system_.is_linearizable) {  // or else the final reads find all
+      trial.workload.keys = {kKeys, kKeys};
+      trial.workload.reads_percent = kReadsPercent;
+    }
+    const RunResult run =
+        run_one(*this, trial, trial.seed, {.checks_repeats = false, .finds_cause_of_loss = false});
+    have_verdicts = have_verdicts && !run.is_given_up();
+    found.insert_range(run.coverage.harmless_signs);
+  }
+  signs.assign_range(found);
+  if (have_verdicts) entry.store(packed(signs));
+  return signs;
+} catch (const CannotRun&) {
+  return harmless_signs_.emplace();  // the next run says why
+}
+
 void ProgramKind::fit(Scenario& scenario) const {
+  scenario.offers.harmless_signs = find_harmless_signs();
   if (system_.recover_within_ms > 0) scenario.recover_within_ms = system_.recover_within_ms;
   if (aims_at_sites(scenario)) {
     scenario.offers.sites = find_sites();
@@ -287,9 +324,12 @@ std::unique_ptr<Cluster> ProgramKind::make_cluster(RunRecorder* run_recorder) co
         const TextsByName chosen = chosen_in(system_.choices, *run.scenario, world.seed);
         const bool has_distinct_pids = run.scenario->cluster.has_distinct_pids;
         const bool is_cold = extras_of(*run.scenario).first_start && system_.may_skip_warm_up();
-        auto& warm_ups = warm_ups_[{world.nodes, world.spares, chosen, has_distinct_pids, is_cold}];
+        const std::vector<std::uint64_t>& signs = run.scenario->offers.harmless_signs;
+        auto& warm_ups =
+            warm_ups_[{world.nodes, world.spares, chosen, has_distinct_pids, is_cold, signs}];
         if (warm_ups) return *warm_ups;
-        const System sized = system_.resized(world.nodes - world.spares, world.spares, chosen);
+        const System sized = system_.resized(world.nodes - world.spares, world.spares, chosen)
+                                 .with_harmless_signs(signs);
         auto& launcher = launchers_[{world.nodes, world.spares, chosen}];
         if (!launcher) launcher = std::make_unique<Launcher>();
         warm_ups = std::make_unique<WarmUps>(

@@ -76,6 +76,7 @@ class ProgramKind final : public NodeKind {
   const ValueSizes& find_value_sizes() const;
   std::string remedy_for(const Scenario& scenario, const Violated& violated) const;
   NodeSet find_applying_nodes() const;
+  const std::vector<std::uint64_t>& find_harmless_signs() const;
   const std::vector<Site>& find_sites() const;
   PreflightCache cache(const std::string& question) const;
   PreflightCache cache_of_sites() const;
@@ -95,16 +96,18 @@ class ProgramKind final : public NodeKind {
   std::vector<About> checks_;
   std::vector<PlannedDrill> drills_;
   mutable std::optional<NodeSet> applying_nodes_;
+  mutable std::optional<std::vector<std::uint64_t>> harmless_signs_;
   mutable std::optional<ValueSizes> value_sizes_;  // set by find_value_sizes()
   mutable std::optional<std::vector<Site>> sites_;
   mutable std::shared_ptr<const std::vector<Tour>> tours_;
   // Keyed by nodes, spares and settings, which decide the disks that machines begin with.
   mutable std::map<std::tuple<std::uint32_t, std::uint32_t, TextsByName>, std::unique_ptr<Launcher>>
       launchers_;
-  // Keyed by nodes, spares, settings, whether pids are distinct, and whether the warm-up is
-  // skipped. Used only in worker processes.
-  mutable std::map<std::tuple<std::uint32_t, std::uint32_t, TextsByName, bool, bool>,
-                   std::unique_ptr<WarmUps>>
+  // Keyed by nodes, spares, settings, whether pids are distinct, whether the warm-up is skipped,
+  // and the harmless signs. Used only in worker processes.
+  mutable std::map<
+      std::tuple<std::uint32_t, std::uint32_t, TextsByName, bool, bool, std::vector<std::uint64_t>>,
+      std::unique_ptr<WarmUps>>
       warm_ups_;
 };
 

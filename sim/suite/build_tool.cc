@@ -9,7 +9,7 @@
 
 #include "core/base/bad_input.h"
 #include "sim/program/output/output_tail.h"
-#include "sim/suite/frameworks/recognisers.h"
+#include "sim/program/system/known_frameworks.h"
 #include "sim/support/json/json_text.h"
 #include "sim/support/system/argv.h"
 #include "sim/support/system/deferred_interrupts.h"
@@ -168,7 +168,7 @@ void note_program(const std::string& notes, const Arguments& words) {
   const std::string note = notes + '/' + reports::hex16(earlier) + '-' + std::to_string(::getpid());
   if (fs::path(words.front()).parent_path().filename().string().starts_with("rustdoctest")) {
     // Before the edition 2024 each is a nameless program, and only rustdoc knows how it should end.
-    if (as_rust(contents_of(words.front())) == nullptr) {
+    if (framework_in_program(contents_of(words.front())) != KnownFramework::rust) {
       std::ofstream(note + ".native").put('\n');
       run_natively(words);
     }

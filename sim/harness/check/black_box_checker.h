@@ -58,6 +58,10 @@ class BlackBoxChecker final : public Checker {
   // These two report on an open try, where the checker can't see its bytes.
   void try_reached(const Request& request, NodeId node);
   void read_failed(const Request& read, std::string error, bool is_refusal);
+  // See ReadBacks::doubt().
+  void doubt(const Request& write) {
+    if (read_backs_) read_backs_->doubt(write);
+  }
   // Called at the end of a run.
   void add_coverage(Coverage& to) const;
 

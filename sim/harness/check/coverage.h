@@ -54,6 +54,8 @@ struct Coverage {
   std::vector<Site> sites;  // filled only for programs, and on request
   NodeSet applying_nodes =
       0;  // the programs that applied a new entry after the first confirmed write
+  // Digests of the signs of refusal in programs' answers to writes whose values were then read.
+  std::vector<std::uint64_t> harmless_signs;
   // For a run of a whole test suite: each of its NodeKind::together_of() tests, or none of them.
   std::vector<reports::RunTogether> tests;
 };

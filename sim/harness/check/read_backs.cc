@@ -108,6 +108,16 @@ void ReadBacks::try_failed(const Request& read, const ReadError& error) {
     key->failures.cast_doubt = true;
 }
 
+void ReadBacks::doubt(const Request& write) { remember(write).failures.cast_doubt = true; }
+
+ReadBacks::Key& ReadBacks::remember(const Request& write) {
+  Key& key = keys_[write.key];
+  key.write = write.number;
+  key.value = write.value;
+  key.written_at = write.began_at;
+  return key;
+}
+
 void ReadBacks::on(const event::RequestEnded& ended) {
   const Request& request = ended.request;
   const Outcome outcome = ended.answer.outcome;
@@ -142,10 +152,7 @@ void ReadBacks::succeeded(const Request& request, const Answer& answer) {
     read_at_ = std::max(read_at_, request.began_at);
     may_lack_reads_ = false;
   } else if (leaves_value(request, answer) && evidence().workload->may_overwrite(request.key)) {
-    Key& key = keys_[request.key];
-    key.write = request.number;
-    key.value = request.value;
-    key.written_at = request.began_at;
+    remember(request);
   } else {
     return;
   }

@@ -4,7 +4,7 @@
 // doubt is read until it is answered, and is not written before. A key is in doubt:
 //
 // - once the faults are over, until it has been read (with `reads_every_key`);
-// - if a read of it fails after the faults;
+// - if a read of it fails after the faults, or doubt() says so;
 // - even during the faults, if a node answers a read of it with an error while all nodes are up,
 //   and a fault has endangered the data since the key's last confirmed write. Any other failure
 //   then is most likely an outage, in which writes must go on to test anything.
@@ -52,6 +52,8 @@ class ReadBacks final : public Check, public WriteGate {
   // Notes that the open try of `request` has reached `node`.
   void reached(const Request& request, NodeId node);
   void try_failed(const Request& read, const ReadError& error);
+  // Puts the key of a confirmed write in doubt. Requires that nothing has deleted it since.
+  void doubt(const Request& write);
 
  private:
   // The tries that began after a key's deadline.
@@ -84,6 +86,7 @@ class ReadBacks final : public Check, public WriteGate {
 
   // Returns null unless `request` is a read that any node may answer, of a key in `keys_`.
   Key* key_read_by(const Request& request);
+  Key& remember(const Request& write);
   bool is_in_doubt(const Key& key) const;
   std::string_view next_read(std::string_view name, const Key& key) const;
   Time faults_over_at() const;

@@ -28,17 +28,18 @@ namespace quorate::sim {
 struct WarmOrder {
   std::string file;
   std::string scenario;               // as JSON
-  std::int64_t most_value_bytes = 0;  // these four are from NodeKind::fit(), and have no key
+  std::int64_t most_value_bytes = 0;  // these five are from NodeKind::fit(), and have no key
   NodeSet applying_nodes = 0;
   std::vector<Site> sites;
   std::vector<Tour> tours;
+  std::vector<std::uint64_t> harmless_signs;
   std::uint64_t seed = 0;
   RunOptions options;
 };
 
 void members(Packing& each, WarmOrder& of) {
   each.all_of(of, of.file, of.scenario, of.most_value_bytes, of.applying_nodes, of.sites, of.tours,
-              of.seed, of.options);
+              of.harmless_signs, of.seed, of.options);
 }
 
 namespace {
@@ -53,6 +54,7 @@ std::string faithful_text(const ScenarioFormat& format, const Scenario& scenario
   read.offers.applying_nodes = scenario.offers.applying_nodes;
   read.offers.sites = scenario.offers.sites;
   read.offers.tours = scenario.offers.tours;
+  read.offers.harmless_signs = scenario.offers.harmless_signs;
   QUORATE_CHECK(read == scenario, "a worker gets all of a scenario");
   return text;
 }
@@ -87,6 +89,7 @@ void serve(Worker& self, int socket, const NodeKind& kind, const std::atomic<boo
     entry->second.offers.most_value_bytes = order.most_value_bytes;
     entry->second.offers.applying_nodes = order.applying_nodes;
     entry->second.offers.sites = std::move(order.sites);
+    entry->second.offers.harmless_signs = std::move(order.harmless_signs);
     // A paused run points into the tours, which are the same in every order.
     if (!entry->second.offers.tours && !order.tours.empty())
       entry->second.offers.tours = std::make_shared<std::vector<Tour>>(std::move(order.tours));
@@ -212,7 +215,7 @@ std::shared_ptr<WarmWorkers::Task> WarmWorkers::task_for(const RunOrder& order) 
       Task{{order.scenario.file, known->second, order.scenario.offers.most_value_bytes,
             order.scenario.offers.applying_nodes, order.scenario.offers.sites,
             order.scenario.offers.tours ? *order.scenario.offers.tours : std::vector<Tour>(),
-            order.seed, order.options}});
+            order.scenario.offers.harmless_signs, order.seed, order.options}});
 } catch (const ScenarioError& error) {  // a search has left the limits of a key
   return std::make_shared<Task>(Task{.order = {}, .result = without_verdict(error.what())});
 }

@@ -30,11 +30,12 @@ struct Offers {
   std::int64_t slowness_percent = 100;  // the nodes' failover time, relative to the swarms'
   bool may_keep_cache =
       true;  // with `has_files`: a restart after a failed sync need not be a reboot
-  // The next four fields are set by NodeKind::fit(), in Scenario::offers but not in a Role.
+  // The next five fields are set by NodeKind::fit(), in Scenario::offers but not in a Role.
   std::int64_t most_value_bytes = INT64_MAX;
   NodeSet applying_nodes = 0;    // those that report new entries in a run without faults
   std::vector<Site> sites = {};  // sorted by name
   std::shared_ptr<const std::vector<Tour>> tours = {};  // the runs that discovered `sites`
+  std::vector<std::uint64_t> harmless_signs = {};       // see Coverage::harmless_signs
 
   bool has_action(std::string_view name) const { return std::ranges::contains(actions, name); }
   bool has_fault(FaultKind kind) const {

@@ -42,7 +42,6 @@ Process& copy_process(Call& call, int pid, std::uint64_t flags) {
   copy.timers.clear();
   copy.aio.clear();
   copy.own_words.clear();
-  copy.redirected_output.clear();
   copy.failed_child.reset();
   for (const Descriptor& descriptor : copy.descriptors)
     if (descriptor.file != 0) ++call.machine.files.at(descriptor.file).descriptors;

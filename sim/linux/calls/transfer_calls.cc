@@ -284,18 +284,11 @@ void keep_own_words(Call& call, int descriptor, OpenFile& file, const Buffers& f
   if (is_kept) add_words(call.process.own_words, last_words_in(from));
 }
 
-void keep_redirected_output(Call& call, int descriptor, OpenFile& file, const Buffers& from) {
-  if (call.process.command.traits.reports_redirected_output &&
-      (descriptor == STDOUT_FILENO || descriptor == STDERR_FILENO) && file.as<Log>() == nullptr)
-    add_words(call.process.redirected_output, last_words_in(from));
-}
-
 long write_to(Call& call, int descriptor, const Buffers& from, Offset offset, int own_flags = 0) {
   if (is_syncing(call)) return await_sync(call);
   OpenFile& file = call.file(descriptor);
   require((file.flags & O_ACCMODE) != O_RDONLY, EBADF);
   keep_own_words(call, descriptor, file, from);
-  keep_redirected_output(call, descriptor, file, from);
   if (file.as<DiskFile>() != nullptr)
     return write_file(call, descriptor, file, from, offset, own_flags);
   require(!offset, ESPIPE);

@@ -29,8 +29,6 @@ struct CommandTraits {
   bool starts_from_image = true;
   // Each lookup of a file that does not exist calls KernelObserver::file_not_found().
   bool notes_missing_files = false;
-  // The end of each process calls KernelObserver::redirected().
-  bool reports_redirected_output = false;
 
   friend auto operator<=>(const CommandTraits&, const CommandTraits&) = default;
 };

@@ -445,8 +445,7 @@ void Kernel::end_process(Machine& machine, Process& process, int status) {
   if (const auto parent = machine.processes.find(process.parent);
       parent != machine.processes.end() && parent->second.is_main)
     observer().direct_child_ended(exit_of(process));
-  if (process.command.traits.reports_redirected_output)
-    observer().redirected(machine.party, exit_of(process), process.redirected_output);
+  observer().ended(machine, process);
   tell_parent(machine, process);
   if (process.is_main)
     end_command(machine, process);

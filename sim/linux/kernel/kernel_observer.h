@@ -11,7 +11,9 @@
 
 namespace quorate::sim::program {
 
-class Call;  // sim/linux/calls/call.h
+class Call;      // sim/linux/calls/call.h
+struct Machine;  // kernel.h
+struct Process;  // process.h
 
 // The names by which KernelObserver::misses() reports datagrams for many receivers.
 inline constexpr const char* kMulticast = "multicast";
@@ -45,10 +47,8 @@ class KernelObserver {
   virtual void child_failed(Party /*machine*/, const Exit& /*exit*/) {}
   // A direct child of a command's main process has ended, in any way.
   virtual void direct_child_ended(const Exit& /*exit*/) {}
-  // A process of a command with CommandTraits::reports_redirected_output has ended. `output` is the
-  // end of what it has written to its standard output and error while they led to a file, a pipe or
-  // /dev/null. Called before exited().
-  virtual void redirected(Party /*machine*/, const Exit& /*exit*/, std::string_view /*output*/) {}
+  // Any process has ended, in any way. Called before exited() and child_failed().
+  virtual void ended(const Machine& /*machine*/, const Process& /*process*/) {}
   // Nothing listens where a program has tried to connect.
   virtual void refused(Party /*machine*/, const Endpoint& /*to*/) {}
   // A program has bound a TCP socket to this port. If it has done so by connecting, this is called

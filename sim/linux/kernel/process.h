@@ -176,7 +176,6 @@ struct Process {
   std::optional<int> status;          // as wait() gives it, once it has ended
   Stack crash, crash_of_child;
   std::string own_words;                            // becomes Exit::own_words
-  std::string redirected_output;                    // for KernelObserver::redirected()
   std::optional<Exit> failed_child;                 // set if its last child to end has failed
   Exit::Hidden hidden;                              // in a main process: becomes Exit::hidden
   std::vector<std::pair<int, Time>> ended_threads;  // thread id and exit time; traced runs only

@@ -1,5 +1,8 @@
 #include "sim/program/clients/body_signs.h"
 
+#include <algorithm>
+
+#include "sim/harness/world/digest.h"
 #include "sim/program/system/error_in_json.h"
 #include "sim/support/json/json_text.h"
 #include "sim/support/json/line_pattern.h"
@@ -13,64 +16,130 @@ namespace {
 using reading::JsonMember;
 using reading::JsonValue;
 
-// Such as {"errcode": 1}, {"stored": false}, or plain text. These never decide an outcome.
-bool has_words_of_refusal(const std::string& text) {
-  static const LinePattern words(
-      R"re((err|fail)[^"]*"\s*:\s*[-1-9t]|[:[]\s*false|(^|:\s*")[^"{]*(err|fail|not ))re");
-  return words.is_in(text);
+constexpr const char* kWordsOfRefusal = "(?:error|(?<![a-z])err|fail(?!over)|not )";
+constexpr const char* kAnySetValue = R"((?!null|false|0|""|\[]|\{}))";
+// A longer string is data, such as the key's previous value, and only its beginning is searched.
+constexpr std::size_t kLongestMessage = 500;
+
+struct Sign {
+  std::string path, value;
+  std::string pattern;  // matches this sign, and similar ones, in the text of a body
+};
+
+// Plain text is one string.
+JsonValue parsed_body(const std::string& body) try {
+  return reading::parse_json(body, "the answer");
+} catch (const ScenarioError&) {
+  return body;
 }
 
-// Returns the member in lower case, with 1 instead of a list or an object that has any content.
-std::string flattened(const JsonMember& member) {
-  const JsonValue& value = member.value;
+std::string with_placeholder(std::string_view text, std::string_view echo, const char* name) {
+  std::string result;
+  for (std::size_t at = 0; !echo.empty() && (at = text.find(echo)) != text.npos;) {
+    result.append(text.substr(0, at)).append(name);
+    text.remove_prefix(at + echo.size());
+  }
+  return result.append(text);
+}
+
+// Returns the value as JSON, but without the contents of a list or an object, or all of long data.
+std::string outline_of(const JsonValue& value) {
+  if (value.text() != nullptr) return '"' + value.text()->substr(0, kLongestMessage) + '"';
   const bool has_content = (value.list() != nullptr && !value.list()->empty()) ||
                            (value.object() != nullptr && !value.object()->empty());
-  return ascii_lower('"' + member.key + "\":" + (has_content ? "1" : json_line(value)) + ',');
+  return has_content ? "1" : json_line(value);
 }
 
 // Returns the first member of the outermost object that matches `pattern`, or null.
 const JsonMember* outermost_member(const JsonValue& value, const LinePattern& pattern) {
   if (value.object() != nullptr)
     for (const JsonMember& member : *value.object())
-      if (pattern.is_in(flattened(member))) return &member;
+      if (pattern.is_in(ascii_lower('"' + member.key + "\":" + outline_of(member.value))))
+        return &member;
   return nullptr;
+}
+
+bool has_words_of_refusal(const std::string& text) {
+  static const LinePattern words(std::string("(?i)") + kWordsOfRefusal);
+  return words.is_in(text.substr(0, kLongestMessage));
+}
+
+// `before` is a pattern for the text that precedes the value.
+void collect_signs(const JsonValue& value, const std::string& path, const std::string& before,
+                   std::vector<Sign>& to) {
+  static const LinePattern is_set(std::string("^") + kAnySetValue);
+  if (value.flag() != nullptr && !*value.flag()) to.push_back({path, "false", before + "false"});
+  if (value.text() != nullptr && has_words_of_refusal(*value.text()))
+    to.push_back(
+        {path, outline_of(value), before + (path.empty() ? "" : R"("[^"]*)") + kWordsOfRefusal});
+  for (std::size_t nth = 0; value.list() != nullptr && nth < value.list()->size(); ++nth)
+    collect_signs(
+        (*value.list())[nth], path + '/' + std::to_string(nth),
+        before + R"(\[\s*)" + (nth == 0 ? "" : "(?:[^,]*,){" + std::to_string(nth) + R"(}\s*)"),
+        to);
+  if (value.object() == nullptr) return;
+  for (const auto& [key, inner] : *value.object()) {
+    const std::string name =
+        '"' + (key.contains('{') ? R"([^"]*)" : LinePattern::literal(key)) + R"(":\s*+)";
+    if (!has_words_of_refusal(key))
+      collect_signs(inner, path + '/' + key, name, to);
+    else if (is_set.is_in(outline_of(inner)))
+      to.push_back({path + '/' + key, json_line(inner), name + kAnySetValue});
+  }
 }
 
 // With `confirmed_body` no other sign counts, so both patterns also reject the errors of the
 // outermost object. They tell its members by the lack of a bracket before them.
-std::string ambiguity_of(const JsonValue& whole, const std::string& body) {
+std::string ambiguity_of(const JsonValue& whole, const std::string& body,
+                         const std::vector<std::string>& signs) {
   static const LinePattern success(kSuccessInJson);
-  const std::string error = R"("err(or[^"]*)?":\s*+(?!null|false|0|""|\[]|\{}))";
   const std::string outermost = R"(\{[^{[]*)";
+  const std::string error = outermost + R"("err(or[^"]*)?":\s*+)" + kAnySetValue;
   std::string claim;
   if (const JsonMember* const member = outermost_member(whole, success)) {
     claim = '"' + member->key + R"(":\s*)" + json_line(member->value);
     claim.insert(0, LinePattern('^' + outermost + claim).is_in(body) ? outermost : ".*");
   }
-  const auto unless = [&](const std::string& place) {
-    return R"("confirmed_body": )" + json_line(JsonValue("(?i)^(?!" + place + error + ')' + claim));
+  const auto unless = [&](const std::string& refusal) {
+    return R"("confirmed_body": )" + json_line(JsonValue("(?i)^(?!" + refusal + ')' + claim));
   };
-  return "If such a write may have failed, give the client:\n" + unless(".*") +
-         "\nIf it has succeeded:\n" + unless(outermost);
+  return "If such a write may have failed, give the client:\n" +
+         unless(error + "|.*" + join(signs, "|.*")) + "\nIf it has succeeded:\n" + unless(error);
 }
 
 }  // namespace
 
-BodySigns signs_in(const std::string& body) {
-  static const LinePattern error(kErrorInJson), failure(kFailureInJson);
-  const std::string text = ascii_lower(body);
-  BodySigns signs{.has_error = error.is_in(text)};
-  signs.is_suspect = signs.has_error || has_words_of_refusal(text);
-  if (!signs.is_suspect) return signs;
-  try {
-    const JsonValue whole = reading::parse_json(body, "the answer");
-    signs.denies = outermost_member(whole, failure) != nullptr;
-    if (signs.has_error && !signs.denies && outermost_member(whole, error) == nullptr)
-      signs.ambiguity = ambiguity_of(whole, body);
-  } catch (const ScenarioError&) {
-    return signs;  // plain text has no members
+// The pattern begins with a quote, so the search skips over a long value at the speed of memchr().
+bool has_error(const std::string& body) {
+  static const LinePattern error(std::string("(?i)") + kErrorInJson);
+  return error.is_in(body);
+}
+
+bool denies(const std::string& body) {
+  static const LinePattern failure(kFailureInJson);
+  return outermost_member(parsed_body(body), failure) != nullptr;
+}
+
+WriteSigns signs_in(std::string_view body, std::string_view key, std::string_view value,
+                    std::span<const std::uint64_t> harmless) {
+  static const LinePattern refusal(std::string(kErrorInJson) + '|' + kFailureInJson);
+  if (body.empty()) return {};
+  const std::string text = with_placeholder(with_placeholder(body, value, "{value}"), key, "{key}");
+  const JsonValue whole = parsed_body(text);
+  if (outermost_member(whole, refusal) != nullptr) return {.refuses = true};
+  std::vector<Sign> signs;
+  collect_signs(whole, "", "", signs);
+  WriteSigns result;
+  std::vector<std::string> patterns;
+  for (const Sign& sign : signs) {
+    Digest digest;
+    digest.add(as_bytes(sign.path + '\0' + sign.value));
+    if (std::ranges::contains(harmless, digest.value())) continue;
+    result.ambiguous.push_back(digest.value());
+    if (!std::ranges::contains(patterns, sign.pattern)) patterns.push_back(sign.pattern);
   }
-  return signs;
+  if (!patterns.empty()) result.ambiguity = ambiguity_of(whole, text, patterns);
+  return result;
 }
 
 }  // namespace quorate::sim::program

@@ -12,7 +12,7 @@ namespace quorate::sim::program {
 
 namespace {
 
-constexpr int kServiceUnavailable = 503;
+constexpr int kRequestTimeout = 408, kServiceUnavailable = 503, kGatewayTimeout = 504;
 
 Reply error_for_value(const std::string& body) {
   return {Reply::Kind::unknown, "an error instead of a value: " + body};
@@ -35,9 +35,9 @@ Reply value_at(const std::string& path, const std::string& body, bool knows_miss
     const std::string value = at->text() != nullptr ? *at->text() : json_line(*at);
     if (!value.empty()) return {Reply::Kind::ok, value};
   }
-  const BodySigns signs = signs_in(body);
-  if (signs.has_error || (signs.denies && knows_missing_body)) return error_for_value(body);
-  return {.unmatched = at == nullptr ? body : "", .is_guessed = signs.denies};
+  const bool is_denied = denies(body);
+  if (has_error(body) || (is_denied && knows_missing_body)) return error_for_value(body);
+  return {.unmatched = at == nullptr ? body : "", .is_guessed = is_denied};
 } catch (const ScenarioError&) {
   return {Reply::Kind::unknown, "the path `value` needs JSON, but the answer is " + body};
 }
@@ -62,28 +62,30 @@ bool HttpInterpreter::means_no_value(const HttpResponse& response) const {
          (client_.statuses.missing_body.empty() || missing_body_.is_in(trimmed_body(response)));
 }
 
-Reply HttpInterpreter::meaning_of(const HttpResponse& response, bool is_write,
-                                  std::string_view key) const {
-  Reply reply = outcome_of(response, is_write, key);
+Reply HttpInterpreter::meaning_of(const HttpResponse& response, bool is_write, std::string_view key,
+                                  std::string_view value) const {
+  Reply reply = outcome_of(response, is_write, key, value);
+  reply.is_error = reply.kind != Reply::Kind::ok && response.status / 100 != 3 &&
+                   !has_status(response, {kRequestTimeout, kGatewayTimeout});
   reply.is_unavailable = response.status == kServiceUnavailable;
   reply.literal = std::to_string(response.status) + ' ' +
                   response.body.substr(0, response.body.find_last_not_of('\n') + 1);
   return reply;
 }
 
-Reply HttpInterpreter::outcome_of(const HttpResponse& response, bool is_write,
-                                  std::string_view key) const {
+Reply HttpInterpreter::outcome_of(const HttpResponse& response, bool is_write, std::string_view key,
+                                  std::string_view value) const {
   if (!is_write && means_no_value(response)) return {};
   const std::string body = trimmed_body(response);
   const bool is_2xx = response.status / 100 == 2;
   if (has_status(response, client_.statuses.confirmed) ? is_write || is_2xx
                                                        : is_2xx && !response.is_ambiguous()) {
-    if (is_write) return outcome_of_write(body);
+    if (is_write) return outcome_of_write(body, key, value);
     if (body.empty() || body == "{}") return {};
     if (!client_.value_path.empty())
       return value_at(filled_late(client_.value_path, "key", key), body,
                       !client_.statuses.missing_body.empty());
-    return signs_in(body).has_error ? error_for_value(body) : Reply{Reply::Kind::ok, body};
+    return has_error(body) ? error_for_value(body) : Reply{Reply::Kind::ok, body};
   }
   const std::string why =
       response.status_line + ": " +
@@ -94,14 +96,16 @@ Reply HttpInterpreter::outcome_of(const HttpResponse& response, bool is_write,
 }
 
 // Requires a status that confirms the write.
-Reply HttpInterpreter::outcome_of_write(const std::string& body) const {
+Reply HttpInterpreter::outcome_of_write(const std::string& body, std::string_view key,
+                                        std::string_view value) const {
   if (client_.statuses.confirmed_body.empty()) {
-    const BodySigns signs = signs_in(body);
-    if (!signs.has_error && !signs.denies) return {.is_guessed = signs.is_suspect};
+    const WriteSigns signs = signs_in(body, key, value, client_.statuses.harmless_signs);
+    if (!signs.refuses && signs.ambiguous.empty()) return {};
     return {.kind = Reply::Kind::unknown,
             .text = "the answer has an error (see `confirmed_body`): " + body,
             .is_guessed = true,
-            .ambiguity = signs.ambiguity};
+            .ambiguity = signs.ambiguity,
+            .ambiguous_signs = signs.ambiguous};
   }
   if (confirmed_body_.is_in(body)) return {};
   return {Reply::Kind::unknown, "`confirmed_body` is not in the answer: " + body};

@@ -68,15 +68,18 @@ class HttpTransport final : public ClientTransport {
   bool was_redirected() const override { return redirects_ > 0; }
 
  private:
+  std::string_view key() const {
+    return system_.has_jobs() ? workload::Jobs::submitted_by(request_->value)
+                              : std::string_view(request_->key);
+  }
+
   void send() {
     response_ = {};
-    const std::string job(workload::Jobs::submitted_by(request_->value));
-    connection_.send(http_.server,
-                     http_.bytes(system_.has_jobs() ? job : request_->key, request_->value));
+    connection_.send(http_.server, http_.bytes(key(), request_->value));
   }
 
   Reply meaning() const {
-    Reply reply = interpreter_.meaning_of(response_, request_->is_write(), request_->key);
+    Reply reply = interpreter_.meaning_of(response_, request_->is_write(), key(), request_->value);
     reply.redirected_to = location_;
     return system_.has_jobs() ? as_list_of_jobs(reply) : reply;
   }

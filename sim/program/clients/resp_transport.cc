@@ -10,7 +10,7 @@ Reply meaning_of(const RespReply& reply, const Request& request) {
   if (reply.kind == RespKind::error) {
     for (const std::string_view code : {"NOTLEADER", "READONLY", "MOVED", "ASK ", "LOADING"})
       if (text.starts_with(code)) return {fail, text};
-    return {unknown, text};
+    return {.kind = unknown, .text = text, .is_error = true};
   }
   if (reply.kind == RespKind::array) return {ok, "(an array)"};  // which no workload accepts
   if (reply.kind == RespKind::integer)  // Kvrocks answers the CAS of a missing key with -1

@@ -4,6 +4,7 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "sim/harness/workload/request.h"
 #include "sim/program/machines/machines.h"
@@ -27,8 +28,11 @@ struct Reply {
   int ambiguous_status = 0;    // the status that made a write unknown, since `confirmed` lacks it
   std::string unmatched = {};  // a body that counts as no value, since `value` finds nothing in it
   bool is_guessed = false;     // `kind` rests on words in the body, which no key explains
-  // For a write whose answer has a nested error: how `confirmed_body` would settle its meaning.
+  // For a write whose answer may or may not refuse it. Both are as in WriteSigns.
   std::string ambiguity = {};
+  std::vector<std::uint64_t> ambiguous_signs = {};
+  // A node has answered a built-in client with an error, other than a timeout or a redirect.
+  bool is_error = false;
   bool is_unavailable = false;  // the HTTP status is 503
   bool is_misfit = false;  // a RESP answer of the wrong type; `text` describes it without its data
   // The answer as reports show it: the client program's line, the RESP line or bulk string, or the

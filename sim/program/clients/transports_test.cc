@@ -130,7 +130,10 @@ TEST_CASE("http: an error counts at any depth, but a denial only in the outermos
            {R"({"ok": true, "data": {"value": 1}, "replicas": [{"error": "down"}]})", "unknown",
             "ok 1"},
            {R"({"Status": "OK", "replicas": [{"ok": false, "err": 1}]})", "unknown", "unknown"},
-           {R"({"ok": true, "replicas": [{"ok": false, "error": ""}, {"err": 0}]})", "ok", "ok"},
+           {R"({"ok": true, "replicas": [{"ok": false, "error": ""}, {"err": 0}]})", "unknown",
+            "ok"},
+           {R"({"ok": true, "replicas": [{"failed": false, "error": ""}, {"err": 0}]})", "ok",
+            "ok"},
            {R"({"ok": true, "error": "not the leader"})", "unknown", "unknown"},
            {R"({"ok": true, "data": {"error": "not the leader"}})", "unknown", "unknown"},
            {R"({"replicas": [{"ok": true}, {"error": "down"}]})", "unknown", "unknown"},
@@ -152,7 +155,7 @@ TEST_CASE("http: an error counts at any depth, but a denial only in the outermos
 TEST_CASE("http: a proposed confirmed_body confirms no refusal of the outermost object") {
   for (const std::string claim : {"", R"("ok": true, )"}) {
     const std::string nested = R"({"id": 1, )" + claim + R"("peers": [{"error": "down"}]})";
-    const std::string proposals = signs_in(nested).ambiguity;
+    const std::string proposals = signs_in(nested, "k1", "c1.1", {}).ambiguity;
     for (const bool confirms : {false, true}) {
       const std::string quoted = confirms ? between(proposals, "succeeded:\n\"confirmed_body\":")
                                           : between(proposals, R"("confirmed_body":)");
@@ -163,6 +166,42 @@ TEST_CASE("http: a proposed confirmed_body confirms no refusal of the outermost 
       CHECK_FALSE(pattern.is_in(R"({"id": 5, )" + claim + R"("Error": {"code": 7}})"));
       CHECK(pattern.is_in(R"({"ok": false, "peers": [{"ok": true}]})") == claim.empty());
     }
+  }
+}
+
+WriteSigns signs_of(const std::string& body, const std::vector<std::uint64_t>& harmless = {}) {
+  return signs_in(body, "k1", "c1.1", harmless);
+}
+
+TEST_CASE("http: a sign of refusal is harmless only with the same path and value") {
+  const std::string usual = R"({"cached": false, "errcode": 1, "SET": [true, false], "id": 7})";
+  const std::vector<std::uint64_t> harmless = signs_of(usual).ambiguous;
+  CHECK(harmless.size() == 3);
+  for (const std::string body : {R"({"id": 8, "errcode": 1, "cached": false})", "OK", "[true]",
+                                 R"({"via": "transferred after a failover", "failures": 0})"})
+    CHECK_MESSAGE(signs_of(body, harmless).ambiguous.empty(), body);
+  for (const std::string body :
+       {R"({"errcode": 2})", R"({"a": {"cached": false}})", R"({"SET": [false, false]})",
+        R"({"cached": false, "why": "Not the leader"})", "ERR no space", "false"})
+    CHECK_MESSAGE(signs_of(body, harmless).ambiguous.size() == 1, body);
+  const std::string value = "c2.9" + std::string(100'000, '.');
+  CHECK(signs_in("k2 is " + value + ", no errors", "k2", value, {}).ambiguous ==
+        signs_of("k1 is c1.1, no errors").ambiguous);
+}
+
+TEST_CASE("http: the first proposed confirmed_body rejects the sign, but not a harmless one") {
+  for (const auto& [refusal, success] :
+       {std::pair{R"({"SET": [false, false]})", R"({"SET": [true, false]})"},
+        {R"({"SET": [1, "failed"]})", R"({"SET": [1, "OK"]})"},
+        {R"({"new": false, "errcode": 7})", R"({"new": false, "errcode": 0})"},
+        {R"({"k1": false})", R"({"k2": true})"},
+        {"not the leader", "stored"}}) {
+    const std::string proposals = signs_of(refusal, signs_of(success).ambiguous).ambiguity;
+    CAPTURE(proposals);
+    const LinePattern pattern(
+        *reading::parse_json(between(proposals, R"("confirmed_body":)"), "a proposal").text());
+    CHECK_FALSE(pattern.is_in(refusal));
+    CHECK(pattern.is_in(success));
   }
 }
 

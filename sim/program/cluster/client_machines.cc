@@ -1,6 +1,7 @@
 #include "sim/program/cluster/client_machines.h"
 
 #include <algorithm>
+#include <utility>
 
 #include "reports/model/warning.h"
 #include "sim/harness/check/final_reads.h"
@@ -104,6 +105,8 @@ void ClientMachines::send(const Request& request) {
   client.is_answered = false;
   client.first_asked = NodeId();
   if (system().speaks_resp() && request.has_value()) resp_values_.insert(request.value);
+  // Another client may read the value before the write is answered.
+  if (is_preflight_ && request.is_write()) written_.emplace(request.key, request.value);
   asked_.count_try();
   if (system().aims_clients()) asked_.add(request.node, request.is_write(), client.tried_at);
   run_.journal.note_try(machine, request);
@@ -170,6 +173,9 @@ void ClientMachines::look(Party machine) {
       run_.status.state(request.node) == NodeState::up)
     client.transport->doubt();
   accept_written_value(*reply);
+  // Or the trial would go on writing, in wait for its first confirmation.
+  if (is_preflight_ && guessed_bodies_.are_harmless(reply->ambiguous_signs))
+    *reply = {.literal = reply->literal, .redirected_to = reply->redirected_to};
   check_value_path(request, *reply);
   client.words_on_answer = words_on(client, *reply);
   Answer answer = answer_of(request, *reply);
@@ -186,6 +192,7 @@ void ClientMachines::look(Party machine) {
                         reply->kind <= Reply::Kind::no ? TryEnd::succeeded : TryEnd::failed);
   note_reply(client, *reply);
   guessed_bodies_.note(request, *reply);
+  watch_long_values(request, *reply);
   if (!request.is_write() && answer.outcome != Outcome::ok) note_failed_read(request, *reply);
   client.request = nullptr;
   answered(request.client, answer);
@@ -233,6 +240,23 @@ void ClientMachines::note_failed_read(const Request& read, const Reply& reply) c
   const std::string error =
       system().all_secrets.values.hidden_in(reply.text.value_or(reply.literal));
   run_.checker.read_failed(read, reading::shown(error, kLongestError), is_refusal);
+}
+
+// In the trial of long values a final read may fail, since a user's client may have limits. But if
+// the node that has confirmed a value answers with an error, that is no refusal of the length.
+void ClientMachines::watch_long_values(const Request& request, const Reply& reply) {
+  if (!run_.plan.faults.empty() || clients_.size() > 1 || drill_of(run_.scenario)) return;
+  if (const auto write = unread_long_values_.find(request.key);
+      write != unread_long_values_.end() && reply.kind != Reply::Kind::no) {
+    const bool is_unreadable =
+        !request.is_write() && reply.is_error && request.node == write->second.node;
+    if (is_unreadable) run_.checker.doubt(write->second);
+    if (is_unreadable || request.is_write() || reply.kind == Reply::Kind::ok)
+      unread_long_values_.erase(write);
+  }
+  if (system().has_registers() && request.is_write() && reply.kind == Reply::Kind::ok &&
+      std::cmp_greater(request.value.size(), FirstData::kShortestValue))
+    unread_long_values_.insert_or_assign(request.key, request);
 }
 
 // A program that has made no socket yet does not depend on the nodes, so it would end again.
@@ -353,7 +377,6 @@ void ClientMachines::check_for_client_bug(const Client& client, const Reply& rep
   const bool is_missing = request.key == workload::Registers::kMissingKey;
   const bool is_of_register = request.words.empty();
   if (request.is_write()) {
-    written_.emplace(request.key, request.value);
     constexpr std::uint32_t kMostAmbiguousWrites = 20;
     const std::string status = std::to_string(reply.ambiguous_status);
     if (reply.ambiguous_status != 0 && !run_.status.has_confirmed_write() &&
@@ -391,6 +414,7 @@ void ClientMachines::check_for_client_bug(const Client& client, const Reply& rep
 }
 
 void ClientMachines::add_coverage(Coverage& to) const {
+  to.harmless_signs = guessed_bodies_.harmless_signs();
   if (!confirmed_values_.empty())
     to.observations[{
         Observation::Kind::longest_value,

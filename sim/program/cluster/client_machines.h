@@ -97,6 +97,7 @@ class ClientMachines final : public Carrier {
   const System& system() const { return run_.system; }
   void note_reply(const Client& client, const Reply& reply);
   void note_failed_read(const Request& read, const Reply& reply) const;
+  void watch_long_values(const Request& request, const Reply& reply);
   bool must_be_answered_in_time(const Client& client);
   void check_answer_time(const Client& client, bool has_succeeded);
   std::string words_on(const Client& client, const Reply& reply) const;
@@ -113,6 +114,7 @@ class ClientMachines final : public Carrier {
   bool has_withheld_answer_ = false;  // a client has stayed silent after a node's answer
   bool has_replied_ = false;          // some client has replied to some request
   std::vector<std::string> confirmed_values_;
+  std::map<std::string, Request> unread_long_values_;  // their confirmed writes, by key
   std::set<std::string> resp_values_;  // the values that RESP clients have tried to write
   // A request was abandoned since the last confirmed write, so a node may still be busy with it.
   bool has_abandoned_ = false;

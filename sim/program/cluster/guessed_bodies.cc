@@ -1,5 +1,8 @@
 #include "sim/program/cluster/guessed_bodies.h"
 
+#include <algorithm>
+
+#include "sim/harness/workload/jobs.h"
 #include "sim/support/text/wording.h"
 
 namespace quorate::sim::program {
@@ -12,14 +15,16 @@ std::string GuessedBodies::shown(const std::string& text) const {
 void GuessedBodies::note(const Request& request, const Reply& reply) {
   const bool is_ok = reply.kind == Reply::Kind::ok;
   if (request.is_write() && is_ok) unconfirmed_.clear();
+  if (!request.is_write() && is_ok && reply.text && !unread_.empty())
+    note_read(request, *reply.text);
   if (reply.is_guessed && is_ok) {
-    advice_[request.number] =
-        "the answer " + shown(reply.literal) +
-        (request.is_write()
-             ? " counts as a confirmed write; if it is not one, give the client `confirmed_body`"
-             : R"( counts as "no value"; if it is an error, give the client `missing_body`, )"
-               "and that status in `missing`");
+    advice_[request.number] = "the answer " + shown(reply.literal) +
+                              R"( counts as "no value"; if it is an error, give the client )"
+                              "`missing_body`, and that status in `missing`";
   } else if (!reply.ambiguity.empty()) {
+    const std::string job(workload::Jobs::submitted_by(request.value));
+    if (run_.plan.faults.empty())
+      unread_[{request.key, job.empty() ? request.value : job}] = reply.ambiguous_signs;
     if (reports::first_ambiguous_answer(run_.observations) != nullptr) return;
     const std::string answer =
         with_numbers_masked(shown(reply.literal.substr(reply.literal.find(' ') + 1)));
@@ -29,6 +34,19 @@ void GuessedBodies::note(const Request& request, const Reply& reply) {
   } else if (reply.is_guessed && request.is_write()) {
     unconfirmed_ = shown(reply.literal);
   }
+}
+
+void GuessedBodies::note_read(const Request& read, const std::string& text) {
+  for (const std::string& value :
+       run_.system.has_jobs() ? workload::Jobs::listed_in(text) : std::vector{text})
+    if (const auto write = unread_.extract({read.key, value}))
+      harmless_signs_.append_range(write.mapped());
+}
+
+bool GuessedBodies::are_harmless(const std::vector<std::uint64_t>& signs) const {
+  return !signs.empty() && std::ranges::all_of(signs, [this](std::uint64_t sign) {
+    return std::ranges::contains(harmless_signs_, sign);
+  });
 }
 
 std::string GuessedBodies::advice_on(const Violated& violated) const {

@@ -2,11 +2,13 @@
 
 #include <algorithm>
 
+#include "reports/model/warning.h"
 #include "sim/harness/check/eventually_serves.h"
 #include "sim/harness/check/final_reads.h"
 #include "sim/program/cluster/client_machines.h"
 #include "sim/program/output/command_kinds.h"
 #include "sim/program/system/placeholders.h"
+#include "sim/support/text/strings.h"
 #include "sim/support/text/wording.h"
 
 namespace quorate::sim::program {
@@ -133,21 +135,33 @@ void OwnChecks::stop(Party machine, const std::string& remark) {
   run_.machines.arm();
 }
 
-// A pipe, or a bare `wait`, loses the exit code of a test framework, but not its report.
 OwnChecks::CommandEnd OwnChecks::read_end(Party machine, const Exit& exit,
                                           const std::string& whose) {
   const std::string words = whose + end_of(machine, exit, system_.roles);
   run_.journal.note(machine, words);
   CommandEnd result{
       run_.output.process_end(machine, exit), {}, run_.output.summary_of(machine, exit)};
-  if (exit.status != 0) {
-    result.failure = run_.output.failure_of(machine, exit, whose);
-  } else if (auto printed = run_.output.printed_failure(
-                 machine, exit.command, exit.name, words + ", but no retry has printed a pass")) {
-    result.failure = std::move(*printed);
-    result.end.ending = Ending::code_one;
-  }
+  if (exit.status != 0) result.failure = run_.output.failure_of(machine, exit, whose);
   return result;
+}
+
+// A pipe may have lost the exit code, or the script may expect that failure: only its author knows.
+void OwnChecks::warn_of_ignored_failure(Party machine, const std::string& command) const {
+  constexpr std::size_t kLongestLine = 200;
+  std::optional<FailedFramework> failed = run_.facts.failed_framework(machine);
+  if (!failed) return;
+  const std::string program = without_folder(failed->words.front());
+  failed->words.front().clear();
+  const Secrets& secrets = system_.all_secrets.values;
+  const std::string line =
+      secrets.hidden_in(program) + with_numbers_masked(secrets.hidden_in(join(failed->words, " ")));
+  run_.observations[{
+      .kind = Observation::Kind::caveat,
+      .text = command + " goes on after this has failed: " + reading::shown(line, kLongestLine),
+      .warning = reports::WarningName::ignored_failure,
+      .reason = "Let " + command + " exit with that error" +
+                (failed->is_under_bash ? "; a pipe needs `set -o pipefail`." : ".") +
+                R"( If it is expected, add "allow": "ignored_failure" to the system file.)"}] = 1;
 }
 
 // A copy that has tried the network in vain has only seen that the nodes are down.
@@ -198,6 +212,8 @@ bool OwnChecks::take(Party machine, const Exit& exit) {
       read_end(machine, exit, "copy " + std::to_string(copy.id) + name_of(copy.command) + ": ");
   if (judge_end(end, {}) == Judgement::violation)
     run_.violate(kTestPasses, failure.after("the test fails: "));
+  else
+    warn_of_ignored_failure(machine, "`test`" + name_of(copy.command));
   count_copy(machine, true);
   const Duration pause = stage_ == Stage::serving ? run_.pause_of_wait(stage_began_at_)
                                                   : microseconds(failover_.us() / 2);
@@ -282,9 +298,8 @@ void OwnChecks::end_copies() {
     if (copy.id != 0 && !has_waited(recover_within_)) return;
     if (std::exchange(copy.id, 0) == 0) continue;
     count_copy(machine, false);
-    if (const auto printed = run_.output.printed_failure(machine, id_of_test(copy.command), "",
-                                                         "it has run on after that"))
-      return run_.violate(kTestPasses, printed->after("the test fails: "));
+    // If the nodes are gone for good, a script may rightly still be waiting for its retry to pass.
+    if (aftermath_.can_recover) warn_of_ignored_failure(machine, "`test`" + name_of(copy.command));
     stop(machine,
          "a copy of the test still ran `recover_within_ms` after the faults, and was killed");
   }
@@ -406,6 +421,7 @@ void OwnChecks::judge_finally() {
     if (!audit_) stop(machine, "`finally` did not end, but a node had failed meanwhile");
     return enter(Stage::last_copies);
   } else if (audit_) {
+    warn_of_ignored_failure(machine, "`finally`");
     run_.count(audited_);
     count_survival();
   } else {

@@ -88,6 +88,7 @@ class OwnChecks {
   void stop(Party machine, const std::string& remark);
   // Returns how a copy of `test`, or `finally`, has ended.
   CommandEnd read_end(Party machine, const Exit& exit, const std::string& whose);
+  void warn_of_ignored_failure(Party machine, const std::string& command) const;
   void count_copy(Party machine, bool has_ended);
   void count_survival();
   bool are_faults_past();

@@ -90,9 +90,6 @@ class ProgramCluster : public BlackBoxCluster, FormatFaults, protected MachineEv
   void asserted(Party machine, const std::string& process, std::string_view line) override;
   void exited(Party machine, const Exit& exit) override { exits_.emplace_back(machine, exit); }
   void transmitted(Party from, Party to) override;
-  void redirected(Party machine, const Exit& exit, std::string_view output) override {
-    output_.hear_redirected(machine, exit, output);
-  }
   void disk_error(NodeId node, DiskError error) override { status_->disk_error(node, error); }
   void delayed(NodeId node, Time until) override { status_->delayed(node, until); }
   void lost_process(NodeId node, CommandId command) override {

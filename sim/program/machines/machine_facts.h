@@ -2,7 +2,9 @@
 #pragma once
 
 #include <map>
+#include <optional>
 #include <string>
+#include <vector>
 
 #include "sim/harness/world/pipe.h"
 
@@ -10,6 +12,12 @@ namespace quorate::sim::program {
 
 // The number of processes for each program or command line.
 using ProcessCounts = std::map<std::string, std::size_t>;
+
+// A process of a known test framework (known_frameworks.h) that has failed.
+struct FailedFramework {
+  std::vector<std::string> words;  // its command line
+  bool is_under_bash = false;
+};
 
 class MachineFacts {
  public:
@@ -42,6 +50,9 @@ class MachineFacts {
   // Returns whether a program on the machine was refused a call that the simulator lacks, and has
   // not been seen to do without it.
   virtual bool may_need_more(Party /*machine*/) const { return false; }
+  // Returns the first framework that has failed in the machine's latest copy of `test`, or in
+  // `finally`, and whose command line has not succeeded since.
+  virtual std::optional<FailedFramework> failed_framework(Party /*machine*/) const { return {}; }
 };
 
 }  // namespace quorate::sim::program

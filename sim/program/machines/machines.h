@@ -42,9 +42,6 @@ class ProgramEvents {
 class MachineEvents : public ProgramEvents {
  public:
   virtual void transmitted(Party from, Party to) = 0;
-  // A process of `test` or `finally` has ended, and `output` is the end of what it has printed to
-  // a file or a pipe. Only the simulator sees this.
-  virtual void redirected(Party machine, const Exit& exit, std::string_view output) = 0;
   virtual void disk_error(NodeId node, DiskError error) = 0;
   // A fault delays the node's threads until that time.
   virtual void delayed(NodeId node, Time until) = 0;

@@ -32,9 +32,7 @@ constexpr CommandId command_id(CommandKind kind, int number = 0) {
       // The other kinds start with varying pids, so their process images would rarely be reused.
       .starts_from_image = kind == node || kind == client || kind == test,
       // A test may have written the file on another machine, and the report then says so.
-      .notes_missing_files = kind == test && number == kNumberOfFinally,
-      // A script may hide the output of a test framework's retry.
-      .reports_redirected_output = kind == test};
+      .notes_missing_files = kind == test && number == kNumberOfFinally};
   return {kind, number, traits};
 }
 static_assert(command_id(CommandKind::node) == CommandId());

@@ -9,7 +9,6 @@
 #include "sim/program/output/command_kinds.h"
 #include "sim/support/endings/formats.h"
 #include "sim/support/endings/groups.h"
-#include "sim/support/endings/script_verdicts.h"
 #include "sim/support/text/labels.h"
 #include "sim/support/text/strings.h"
 #include "sim/support/text/wording.h"
@@ -33,13 +32,6 @@ std::string quoted_output(const endings::LastWords& said) {
 
 bool is_users_check(CommandId command) {
   return command.kind == CommandKind::test || command.kind == CommandKind::agree;
-}
-
-void add_line(endings::Lines& lines, CommandId command, std::string_view line) {
-  // A server's crash may be followed by a long dump. A check's first failure must not get lost.
-  constexpr std::size_t kLongestDump = 2000, kLongestReport = 100'000;  // lines
-  if (lines.size() > (is_users_check(command) ? kLongestReport : kLongestDump)) lines.pop_front();
-  lines.emplace_back(line);
 }
 
 endings::Cause without_secrets(endings::Cause cause, const Secrets& secrets) {
@@ -127,21 +119,13 @@ ObservedOutput::Failure ObservedOutput::Failure::after(const std::string& words)
 
 void ObservedOutput::hear(Party machine, CommandId command, std::string_view process,
                           std::string_view line) {
+  // A server's crash may be followed by a long dump. A check's first failure must not get lost.
+  constexpr std::size_t kLongestDump = 2000, kLongestReport = 100'000;  // lines
   Printed& printed = printed_[{machine, command}];
   if (line.find_first_not_of("= \t\r") != line.npos) printed.speaker = process;
-  add_line(printed.lines, command, line);
-  if (!printed.failed_programs.empty()) add_line(printed.with_retries, command, line);
-}
-
-void ObservedOutput::hear_redirected(Party machine, const Exit& exit, std::string_view output) {
-  Printed& printed = printed_[{machine, exit.command}];
-  if (exit.status != 0) {
-    if (printed.failed_programs.empty()) printed.with_retries = printed.lines;
-    printed.failed_programs.insert(exit.name);
-  }
-  if (!printed.failed_programs.contains(exit.name)) return;
-  for (const std::string& line : split_lines(reports::without_colours(output)))
-    add_line(printed.with_retries, exit.command, line);
+  if (printed.lines.size() > (is_users_check(command) ? kLongestReport : kLongestDump))
+    printed.lines.pop_front();
+  printed.lines.emplace_back(line);
 }
 
 bool ObservedOutput::contains(std::string_view text) const {
@@ -272,21 +256,6 @@ ObservedOutput::Failure ObservedOutput::hang_of(Party machine, CommandId command
   for (const endings::Cause& check : said.failed_checks)
     attribute_to(printed.speaker, role,
                  all.emplace_back(failure_of_check(check, sentence, secrets_)));
-  return first_with_others(std::move(all));
-}
-
-std::optional<ObservedOutput::Failure> ObservedOutput::printed_failure(
-    Party machine, CommandId command, const std::string& program, const std::string& end) const {
-  const auto found = printed_.find({machine, command});
-  if (found == printed_.end()) return {};
-  const endings::Output output(found->second.lines);
-  std::vector<Failure> all;
-  for (const endings::Cause& check : endings::failures_of_frameworks(output))
-    attribute_to(program.empty() ? found->second.speaker : program, role_name(machine, command),
-                 all.emplace_back(failure_of_check(check, end, secrets_)));
-  const endings::Output retries(found->second.with_retries);
-  if (all.empty() || (retries.size() > 0 && endings::failures_of_frameworks(retries).empty()))
-    return {};
   return first_with_others(std::move(all));
 }
 

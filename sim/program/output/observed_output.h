@@ -2,8 +2,6 @@
 #pragma once
 
 #include <map>
-#include <optional>
-#include <set>
 #include <string>
 
 #include "sim/harness/check/verdict.h"
@@ -36,9 +34,6 @@ class ObservedOutput {
 
   // Records a line that a process of the command has printed.
   void hear(Party machine, CommandId command, std::string_view process, std::string_view line);
-  // Records what a process that has ended has printed to a file or a pipe. It is never quoted, and
-  // serves only to show that a test framework's retry has passed.
-  void hear_redirected(Party machine, const Exit& exit, std::string_view output);
   void forget(Party machine);
   // Forgets only what the node's own commands have printed.
   void forget_node(Party machine);
@@ -66,21 +61,12 @@ class ObservedOutput {
   // Returns the violation for one of the user's checks that does not end. `sentence` describes the
   // hang.
   Failure hang_of(Party machine, CommandId command, const std::string& sentence) const;
-  // Returns the failed checks that a test framework has printed, unless it has passed since, even
-  // with its output redirected.
-  // `end` says what has become of the command. `program` is the process that has exited, if any.
-  std::optional<Failure> printed_failure(Party machine, CommandId command,
-                                         const std::string& program, const std::string& end) const;
   endings::Causes causes_of_threads(Party machine) const;
 
  private:
   struct Printed {
     endings::Lines lines;
     std::string speaker;  // the name of the process that has printed the last line
-    // Only a program that has failed can be retried. Others, such as grep, may copy an old verdict.
-    std::set<std::string> failed_programs;
-    // `lines`, with the redirected output of those programs. Empty until one of them has failed.
-    endings::Lines with_retries;
   };
 
   // For a child process, the result is empty unless the child itself has printed the words.

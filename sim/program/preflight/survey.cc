@@ -304,7 +304,9 @@ class Surveyor {
       const HttpResponse response =
           ask_http(is_write ? node.http_write : node.http_read, is_write, key);
       if (response.status == 0) return {Reply::Kind::unknown};
-      return HttpInterpreter(system_.http_client()).meaning_of(response, is_write, key);
+      Reply reply = HttpInterpreter(system_.http_client()).meaning_of(response, is_write, key);
+      if (!reply.ambiguity.empty()) reply.kind = Reply::Kind::ok;  // only the read will tell
+      return reply;
     }
     std::string line =
         system_.speaks_resp()

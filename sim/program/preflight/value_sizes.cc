@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "sim/harness/check/always_alive.h"
+#include "sim/harness/check/read_backs.h"
 #include "sim/harness/run/runs.h"
 #include "sim/harness/world/cannot_run.h"
 #include "sim/program/output/assertions.h"
@@ -27,10 +28,11 @@ bool has_further_excuse(const RunResult& run, const RunResult& other) {
 
 // To refuse the writes, or to be slow with them, makes only a check of time fail.
 bool fails_beyond_refusal(const RunResult& run) {
-  return run.has_ended_by_failure() && (!run.violated()->is_overdue() || run.violated()->is_loss);
+  return run.has_ended_by_failure() && (!run.violated()->is_overdue() || run.violated()->is_loss ||
+                                        run.violated()->anomaly == ReadBacks::kUnreadable);
 }
 
-// Many clients can't take an answer of over 64 KiB. That limit is no fault of the servers.
+// A timeout, a redirect, a closed connection or a limit of the user's client refuses the length.
 bool is_read_back(const RunResult& run) {
   return run.added_answers.ok > 0 || run.added_answers.total() == 0;
 }

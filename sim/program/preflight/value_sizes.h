@@ -1,7 +1,8 @@
 // Finds the sizes of values that a system can take, by runs without faults.
 //
 // A program that was never meant for long values may refuse them, close the connection or never
-// answer. But a wrong answer or a crash is a violation, not a limit.
+// answer. But a wrong answer or a crash is a violation, not a limit. So is a lasting error at a
+// built-in client's read of a confirmed value.
 #pragma once
 
 #include <cstdint>

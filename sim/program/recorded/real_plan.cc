@@ -371,8 +371,10 @@ const HarmedFiles* RealPlan::unwritten_files(NodeId node, Time at) const {
 System system_of(const System& system, const Scenario& scenario, const RecordedRun& recorded) {
   Plan plan;
   draw_plan(scenario, scenario.seed, plan);
-  const System sized = system.resized(plan.world.nodes - plan.world.spares, plan.world.spares,
-                                      chosen_in(system.choices, scenario, plan.world.seed));
+  const System sized = system
+                           .resized(plan.world.nodes - plan.world.spares, plan.world.spares,
+                                    chosen_in(system.choices, scenario, plan.world.seed))
+                           .with_harmless_signs(scenario.offers.harmless_signs);
   // If a node has failed amid the data, a real one may need a few more writes for that.
   if (const FirstData& data = recorded.first_data; data.keys > 0)
     return sized.with_data(

@@ -189,6 +189,15 @@ bool states_success(const RecordedRun& recorded) {
   });
 }
 
+// That needs a nested error which the trial has found to be harmless.
+bool confirms_with_error(const RecordedRun& recorded) {
+  const LinePattern error(kErrorInJson);
+  return std::ranges::any_of(recorded.tries, [&](const RecordedRun::Try& one) {
+    return one.asked.is_write() && one.end == TryEnd::succeeded &&
+           error.is_in(ascii_lower(one.answer));
+  });
+}
+
 // Returns the lines of `ask` that read a body as HttpInterpreter does.
 std::string body_checks(const PlainRun& run) {
   const HttpMeanings& meanings = run.system.http_client().statuses;
@@ -202,7 +211,9 @@ std::string body_checks(const PlainRun& run) {
     if (status / 100 != 2)  // with such a status, any other body is a value
       missing += (missing.empty() ? "" : "|") + std::to_string(status);
   // Where the user says what a body means, an error in it does not count.
-  std::string unless = meanings.confirmed_body.empty() ? "" : " && $1 != write";
+  std::string unless = meanings.confirmed_body.empty() && !confirms_with_error(run.recorded)
+                           ? ""
+                           : " && $1 != write";
   if (std::ranges::any_of(meanings.missing, [](std::int64_t status) { return status / 100 == 2; }))
     unless += " && $1 != read";
   return filled_in(states_success(run.recorded) ? kCheckForSuccess : kCheckForError,

@@ -6,6 +6,7 @@
 #include <span>
 #include <vector>
 
+#include "sim/program/simulated/framework_watcher.h"
 #include "sim/program/simulated/run_trace.h"
 #include "sim/program/simulated/testbed.h"
 
@@ -52,8 +53,8 @@ class RunObserver final : public GapCollector {
   }
   void exited(Party machine, const Exit& exit) override;
   void child_failed(Party machine, const Exit& exit) override { exited(machine, exit); }
-  void redirected(Party machine, const Exit& exit, std::string_view output) override {
-    run_.events.redirected(machine, exit, output);
+  void ended(const Machine& machine, const Process& process) override {
+    frameworks.ended(machine, process);
   }
   void refused(Party machine, const Endpoint& to) override {
     GapCollector::refused(machine, to);
@@ -62,6 +63,8 @@ class RunObserver final : public GapCollector {
   void asserted(Party machine, const std::string& process, std::string_view line) override {
     run_.events.asserted(machine, process, line);
   }
+
+  FrameworkWatcher frameworks;
 
  private:
   KernelRun& run_;

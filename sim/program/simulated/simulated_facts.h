@@ -42,6 +42,9 @@ class SimulatedFacts final : public MachineFacts {
   bool may_need_more(Party machine) const override {
     return observer_.gaps().may_need_more(machine);
   }
+  std::optional<FailedFramework> failed_framework(Party machine) const override {
+    return observer_.frameworks.first_failure(machine);
+  }
 
  private:
   const Kernel& kernel() const { return run_.kernel_now(); }

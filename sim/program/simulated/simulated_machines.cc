@@ -94,6 +94,7 @@ std::unique_ptr<Channel> SimulatedMachines::start(Party machine, const SystemCom
   observer_.remember_files_of_tests(bed_, machine, id);
   if (run_.recorder != nullptr) run_.recorder->started(run_.world.now(), machine, command, id);
   const Started started = bed_.start_own(kernel(), machine, command, id);
+  observer_.frameworks.forget(machine);  // only now have the previous command's processes ended
   return started.output == 0 ? nullptr : pipe_channel(kernel_now_, machine, started);
 }
 

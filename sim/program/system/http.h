@@ -34,6 +34,8 @@ struct HttpRequest {
 struct HttpMeanings {
   std::vector<std::int64_t> missing{404}, refused, confirmed;
   std::string confirmed_body, missing_body;  // regular expressions; empty: any body will do
+  // The signs of refusal that the trial has seen for stored values: see body_signs.h. It is no key.
+  std::vector<std::uint64_t> harmless_signs;
 };
 
 // The placeholder path that `quorate init` writes into a request for the user to fill in.

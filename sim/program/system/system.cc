@@ -58,6 +58,13 @@ System System::resized(std::int64_t count, std::int64_t with_spares,
   return other;
 }
 
+System System::with_harmless_signs(std::vector<std::uint64_t> signs) const {
+  System other = *this;
+  if (auto* const http = std::get_if<HttpClient>(&other.client))
+    http->statuses.harmless_signs = std::move(signs);
+  return other;
+}
+
 System System::at_first_start() const {
   System cold = *this;
   cold.warm_up_ms = 0;

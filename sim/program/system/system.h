@@ -188,6 +188,8 @@ struct System {
   // `choose`. A name that `values` lacks gets its first value.
   System resized(std::int64_t founders, std::int64_t with_spares,
                  const TextsByName& values = {}) const;
+  // Returns this system with HttpMeanings::harmless_signs, if it has the HTTP client.
+  System with_harmless_signs(std::vector<std::uint64_t> signs) const;
   bool may_skip_warm_up() const { return starts_early && why_always_warm.empty(); }
   // Returns this system without its warm-up. Requires may_skip_warm_up().
   System at_first_start() const;

@@ -78,9 +78,11 @@ TEST_CASE("http: a verdict that depends on how a body is read names confirmed_bo
     programs.write("s.json", R"({"workload": {"clients": 1, "writes": 6}})");
     return programs.run("$Q replay s.json system.json");
   };
-  CHECK(sweep(R"({\"errcode\":1})", "0") == 1);
-  CHECK((programs.says(R"(answer 200 {"errcode":1})") && programs.says("`confirmed_body`")));
-  CHECK((sweep(R"({\"SET\":[false,\"OOM\"]})", "0") == 1 && programs.says("`confirmed_body`")));
+  for (const char* const answer : {R"({\"errcode\":1})", R"({\"SET\":[false,\"OOM\"]})"}) {
+    CHECK(sweep(answer, "0") == 0);
+    CHECK((programs.says("warning[unreadable_answer]") && programs.says("confirmed_body")));
+  }
+  CHECK((sweep(R"({\"errcode\":1})", "1") == 0 && !programs.says("warning[")));
   CHECK(sweep(R"({\"error\":\"slow\"})", "1") == 1);
   CHECK((programs.says(R"(answer 200 {"error":"slow"})") && programs.says("`confirmed_body`")));
 }
@@ -133,9 +135,9 @@ TEST_CASE("http: the story shows a redirect, and the answer that was taken for n
 TEST_CASE("http: a lost write shows the answer that has confirmed it") {
   Programs programs;
   make_nodes(programs,
-             R"(if (is_put) { reply("200 OK"), dprintf(client, "{\"set\":false}"); continue; })");
+             R"(if (is_put) { reply("200 OK"), dprintf(client, "{\"set\":0}"); continue; })");
   CHECK(programs.run_filtered("$Q replay calm system.json", "tr -s ' \\n' ' '") == 1);
-  CHECK(programs.says(R"(status 200: {"set":false})"));
+  CHECK(programs.says(R"(status 200: {"set":0})"));
 }
 
 TEST_CASE("http: init takes no status for `missing` that may stand for an error") {

@@ -72,6 +72,22 @@ TEST_CASE_FIXTURE(Systems, "seen failures: a length is used only after a trial h
   CHECK((sweep("sizes.py {address} mute", "s.json --seeds 2") == 0 && says("up to 20,000 bytes")));
 }
 
+TEST_CASE_FIXTURE(Systems, "seen failures: a confirmed long value must not be read as an error" *
+                               Needs{"python3"}) {
+  system["recover_within_ms"] = 3000;
+  for (const char* const promise : {"linearizable", "keeps_writes"}) {
+    CAPTURE(promise);
+    system["promises"] = promise;
+    CHECK_MESSAGE(sweep("sizes.py {address} fails", "calm --seeds 1 --no-shrink") == 1, out, err);
+    CHECK((says("an unreadable value") && says("record too long") && says("65,536 bytes")));
+    for (const std::string limit : {"slow", "moves"})
+      CHECK_MESSAGE(sweep("sizes.py {address} " + limit, "calm --seeds 1") == 0, limit, out, err);
+  }
+  CHECK(sweep("sizes.py {address} busy", "calm --seeds 1 --no-shrink") == 1);
+  system["max_value_bytes"] = 65'536;
+  CHECK(sweep("sizes.py {address} fails", "calm --seeds 1") == 0);
+}
+
 TEST_CASE_FIXTURE(Systems,
                   "seen failures: the shards count a failed trial once" * Needs{"python3"}) {
   const std::string shard = "partitions --seeds 2 --no-shrink --results r --shard ";
@@ -96,43 +112,97 @@ TEST_CASE_FIXTURE(Systems, "seen failures: much data must cause no crash and no 
   CHECK(sweep("sizes.py {address} aborts", "s.json --seeds 1") == 0);
 }
 
-TEST_CASE_FIXTURE(Systems,
-                  "seen failures: only a framework's last verdict counts" * Needs{"python3"}) {
-  write("check.py", R"(import os, unittest
+struct Scripts : Systems {
+  Scripts() {
+    write("check.py", R"(import os, subprocess, sys, unittest
 class Orders(unittest.TestCase):
-    def test_kept(self): self.assertFalse(os.environ["LOST"], "an order is gone")
+    def test_kept(self): self.assertFalse(os.environ.get("LOST"), "an order is gone")
+class Prices(unittest.TestCase):
+    def test_sum(self): pass
+class Runner(unittest.TestCase):
+    def test_notices(self):
+        self.assertTrue(subprocess.call([sys.executable, __file__, "Orders"], env={"LOST": "1"}))
 unittest.main()
 )");
-  const std::string fails = "LOST=1 python3 ${0%/*}/check.py 2>&1 | cat; ",
-                    passes = "LOST= python3 ${0%/*}/check.py 2>&1 | cat; ";
-  system = Json::parse(R"({"nodes": 1, "run": "sleep 9999", "test": "sh ./test.sh",
-                           "finally": "sh ./finally.sh"})");
-  scenario.erase("workload");
-  const auto replay = [this](const std::string& test, const std::string& finally) {
-    write("test.sh", test);
-    write("finally.sh", finally);
-    return quorate("replay s.json");
-  };
-  for (const std::string& script : {fails, passes + fails, fails + "echo OK", fails + "sleep 999"})
-    CHECK((replay(script, "") == 1 && says("an order is gone") && says("always_test_passes")));
-  CHECK((replay("LOST=1 python3 ${0%/*}/check.py 2>&1 | tail -1", "") == 1 && says("FAILED (")));
-  CHECK((replay("", fails) == 1 && says("always_finally_passes")));
-  CHECK(replay(fails + passes, fails + passes) == 0);
+    system = Json::parse(R"({"nodes": 1, "run": "sleep 9999"})");
+    scenario.erase("workload");
+  }
 
-  const std::string check = " python3 ${0%/*}/check.py";
-  for (const std::string& retry :
-       {"LOST=1" + check + " || LOST=" + check + " 2>/dev/null",
-        "LOST=1" + check + " || LOST= exec" + check + " >log 2>&1",
-        "for lost in 1 1 ''; do out=$(LOST=$lost" + check + " 2>&1) || echo \"$out\"; done"})
-    CHECK_MESSAGE(replay(retry, retry) == 0, retry);
-  for (const std::string& script :
-       {fails + "LOST=1" + check + " 2>/dev/null; true",
-        fails + "LOST=" + check + " 2>log; LOST=1" + check + " 2>log; true",
-        "LOST=" + check + " 2>log; " + fails + "cat log >copy", fails + "python3 -c pass >log"})
-    CHECK_MESSAGE((replay(script, "") == 1 && says("an order is gone")), script);
-  CHECK(replay("echo FAILED to connect, try 1; echo 'FAIL: once more'", "echo Assertion failed") ==
-        0);
-  CHECK(lacks("warning["));
+  // Makes `key` a script in which `check` runs the tests of check.py.
+  void set_script(const std::string& key, const std::string& script, const std::string& shell) {
+    write("script.sh", "here=${0%/*}; check() { python3 $here/check.py \"$@\"; }\n" + script);
+    system.erase("test");
+    system.erase("finally");
+    system[key] = shell + " ./script.sh";
+  }
+  // Returns whether a replay, which must pass, warns of an ignored failure.
+  bool warns(const std::string& key, const std::string& script, const std::string& shell = "sh") {
+    set_script(key, script, shell);
+    CHECK_MESSAGE(quorate("replay s.json") == 0, script, out, err);
+    return !lacks("warning[ignored_failure]: `" + key);
+  }
+};
+
+TEST_CASE_FIXTURE(Scripts, "scripts: a framework's failure is noticed without its output" *
+                               Needs{"python3"}) {
+  for (const std::string script :
+       {"LOST=1 check Orders 2>&1 | tee log", "LOST=1 check Orders 2>log; echo done",
+        "LOST=1 check Orders; check Prices", "LOST=1 check Orders || exit 0; check Prices",
+        "check Orders; LOST=1 check Orders; true", "LOST=1 check Orders & wait",
+        "LOST=1 check Orders; mkdir other && cd other && check Orders"})
+    CHECK_MESSAGE(warns("finally", script), script, out);
+  for (const std::string end : {"| cat", "; sleep 999"})
+    CHECK_MESSAGE(warns("test", "LOST=1 check Orders" + end), end, out);
+  set_script("finally", "set -o pipefail; LOST=1 check Orders | cat", "bash");
+  CHECK((quorate("replay s.json") == 1 && says("an order is gone") && lacks("ignored_failure")));
+}
+
+TEST_CASE_FIXTURE(Scripts, "scripts: a retry, an expected failure and printed words all pass" *
+                               Needs{"python3"}) {
+  for (const std::string script :
+       {"LOST=1 check Orders || check Orders >log 2>&1",
+        "LOST=1 check Orders || exec python3 $here/check.py Orders", "check Runner; true",
+        "python3 -c 'exit(1)'; false; echo not ok 7 retrying later; echo 'FAILED (errors=1)'"})
+    CHECK_FALSE_MESSAGE(warns("finally", script), script, out);
+}
+
+TEST_CASE_FIXTURE(Scripts, "scripts: pytest is known by its command" * Needs{"pytest-3"}) {
+  write("test_sums.py", "def test_sum(): assert 1 + 1 == 3\n");
+  CHECK(warns("finally", "cp $here/test_sums.py .; pytest-3 -q test_sums.py | cat"));
+}
+
+struct CompiledSuite : Scripts {
+  // It has the mark of Rust's tests. An argument makes it sleep that long, and then fail.
+  CompiledSuite() {
+    write("suite.c", R"(#include <stdlib.h>
+      #include <unistd.h>
+      int main(int count, char** words) {
+        if (count > 1) sleep(atoi(words[1]));
+        return getenv("RUST_TEST_THREADS") || count > 1;
+      })");
+    REQUIRE(run("cc -o suite suite.c") == 0);
+  }
+};
+
+TEST_CASE_FIXTURE(CompiledSuite, "scripts: a compiled framework is known by its program") {
+  CHECK_FALSE(warns("finally", "$here/suite | cat"));
+  CHECK(warns("finally", "$here/suite 0 | cat"));
+  CHECK(warns("finally", "cp $here/suite .; ./suite 0; true"));
+  // A copy does not inherit the processes that were killed to make room for it.
+  CHECK_FALSE(warns("test", "$here/suite 999 & sleep 0.01"));
+}
+
+TEST_CASE_FIXTURE(CompiledSuite, "scripts: an ignored failure leaves the sweep undecided" *
+                                     Needs{"python3"} * Needs{"curl"}) {
+  system.update({{"warm_up_ms", 500}, {"drills", Json::array({"cut_off"})}});
+  const auto sweep_with = [this](const std::string& shell) {
+    set_script("finally", "$here/suite 0 | cat; curl -s -m 1 http://node-1:8080/k", shell);
+    return sweep("sizes.py {address}", "s.json --seeds 1");
+  };
+  CHECK((sweep_with("sh") == 4 && says("(ignored_failure)") && lacks("pipefail")));
+  CHECK((sweep_with("bash") == 4 && says("suite N") && says("pipefail")));
+  system["allow"] = "ignored_failure";
+  CHECK_MESSAGE(sweep_with("sh") == 0, out, err);
 }
 
 TEST_CASE_FIXTURE(Programs, "seen failures: the system must serve after a repeated action" *
@@ -226,17 +296,27 @@ TEST_CASE_FIXTURE(Systems, "ambiguous answers: the sweep is undecided until a pa
     std::istringstream(out.substr(at + key.size())) >> pattern;
     return pattern;
   };
-  for (const auto& [variant, nth] : {std::pair{"busy", 1}, {"degraded", 2}}) {
+  for (const auto& [variant, nth] : {std::pair{"busy", 1}, {"full", 1}, {"degraded", 2}}) {
     const std::string store = std::string("envelopes.py {address} ") + variant;
-    CHECK((sweep(store, "s.json --seeds 2") == 4 && says(R"({"status": "ok",)")));
+    CHECK((sweep(store, "s.json --seeds 2") == 4 && says("(unreadable_answer)")));
     system["client"]["confirmed_body"] = proposal(nth);
     CHECK_MESSAGE(sweep(store, "s.json --seeds 2 --deny all") == 0, out, err);
     system["client"].erase("confirmed_body");
   }
   CHECK((sweep("envelopes.py {address} forgets", "s.json --seeds 2") == 1 && says("is lost")));
-  REQUIRE(run("sed -i 's/nth >= 3/True/' envelopes.py") == 0);
-  CHECK((sweep("envelopes.py {address} degraded", "s.json --seeds 2") == 4 &&
-         says("confirmed_body")));
+  REQUIRE(run("sed -i 's/nth % 3 == 0/True/' envelopes.py") == 0);
+  CHECK((sweep("envelopes.py {address} busy", "s.json --seeds 2") == 4 && says("confirmed_body")));
+}
+
+TEST_CASE_FIXTURE(Systems, "ambiguous answers: signs that the trial has read back do confirm" *
+                               Needs{"python3"}) {
+  CHECK_MESSAGE(sweep("envelopes.py {address} chatty", "s.json --seeds 2 --deny all") == 0, out,
+                err);
+  CHECK((quorate("replay s.json") == 0 && lacks("warning[")));
+  CHECK((sweep("envelopes.py {address} full", "s.json --seeds 2") == 4 && lacks("stale read")));
+  system["promises"] = "keeps_writes";
+  CHECK(
+      (sweep("envelopes.py {address} chatty_forgets", "s.json --seeds 2") == 1 && says("is lost")));
 }
 
 TEST_CASE_FIXTURE(Systems, "lost writes: a known stale read hides none, whichever node is read" *

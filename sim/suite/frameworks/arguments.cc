@@ -1,7 +1,5 @@
 #include "sim/suite/frameworks/arguments.h"
 
-#include <algorithm>
-
 #include "sim/support/text/strings.h"
 
 namespace quorate::sim::program {
@@ -31,13 +29,6 @@ void remove_positionals(Arguments& words, StringList valued) {
     if (word >= end_of_options(words)) return;
     words.erase(word);
   }
-}
-
-std::size_t first_positional(const Arguments& words, StringList valued) {
-  std::size_t at = 1;
-  while (at < words.size() && words[at].starts_with('-'))
-    at += std::ranges::contains(valued, words[at]) ? 2 : 1;
-  return std::min(at, words.size());
 }
 
 }  // namespace quorate::sim::program

@@ -4,11 +4,10 @@
 #include <string>
 #include <vector>
 
+#include "sim/program/system/known_frameworks.h"
 #include "sim/support/text/strings.h"
 
 namespace quorate::sim::program {
-
-using Arguments = std::vector<std::string>;  // the first one is the program
 
 // Returns the position of "--", or else the end. The words from there on are not options, and the
 // next three functions leave them alone.
@@ -23,8 +22,5 @@ std::string take_option(Arguments& words, const std::string& name);
 
 // Removes the arguments that are not options. `valued`: the options that take the next word.
 void remove_positionals(Arguments& words, StringList valued);
-
-// Returns the index of the first argument that is not an option, or else words.size().
-std::size_t first_positional(const Arguments& words, StringList valued);
 
 }  // namespace quorate::sim::program

@@ -156,12 +156,11 @@ class Catch2Version3 final : public CatchTests {
 
 }  // namespace
 
-const Framework* as_catch2(std::string_view contents) {
+const Framework* catch2_tests(bool is_version_3) {
   static const Catch2Version2 kSecond;
   static const Catch2Version3 kThird;
-  if (contains_any(contents, {"--list-test-names-only"})) return &kSecond;
-  const bool is_third = contains_any(contents, {"--allow-running-no-tests", "libCatch2"});
-  return is_third ? &kThird : nullptr;
+  if (is_version_3) return &kThird;
+  return &kSecond;
 }
 
 }  // namespace quorate::sim::program

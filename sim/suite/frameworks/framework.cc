@@ -52,11 +52,22 @@ std::string text_of_script(const Launch& launch, const std::string& word) {
 }
 
 const Framework* framework_of(const Launch& launch, std::string_view contents) {
-  for (const auto recognise : {as_python, as_node, as_junit})
-    if (const Framework* const framework = recognise(launch)) return framework;
-  if (!contents.starts_with("\177ELF")) return nullptr;
-  for (const auto recognise : {as_go, as_rust, as_googletest, as_doctest, as_catch2})
-    if (const Framework* const framework = recognise(contents)) return framework;
+  const std::optional<KnownFramework> named = framework_in_command(
+      launch.words, [&launch](const std::string& word) { return text_of_script(launch, word); });
+  switch (named ? *named : framework_in_program(contents)) {
+    case KnownFramework::pytest: return pytest_for(launch.words);
+    case KnownFramework::unittest: return unittest_tests();
+    case KnownFramework::node: return node_tests();
+    case KnownFramework::junit: return junit_tests();
+    case KnownFramework::go: return go_tests(contents);
+    case KnownFramework::rust: return rust_tests();
+    case KnownFramework::googletest: return googletest_tests();
+    case KnownFramework::doctest: return doctest_tests();
+    case KnownFramework::catch2_version_2: return catch2_tests(false);
+    case KnownFramework::catch2_version_3: return catch2_tests(true);
+    case KnownFramework::go_tool:  // it builds the programs that have the tests
+    case KnownFramework::none: break;
+  }
   return nullptr;
 }
 

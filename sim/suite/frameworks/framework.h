@@ -3,8 +3,8 @@
 // A Framework only rewrites commands and parses their output and report files. sim/support/endings
 // finds out why a test failed.
 //
-// To add a test framework: derive from this class, and add its recogniser to framework_of(). Its
-// failed checks need a format of output, too.
+// To add a test framework: add it to sim/program/system/known_frameworks.h, derive from this class,
+// and return that from framework_of(). Its failed checks need a format of output, too.
 #pragma once
 
 #include <cstdint>

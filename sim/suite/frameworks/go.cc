@@ -153,9 +153,8 @@ class GoTests final : public Framework {
 
 }  // namespace
 
-const Framework* as_go(std::string_view contents) {
+const Framework* go_tests(std::string_view contents) {
   static const GoTests kPlain(false), kMarked(true);
-  if (!contains_any(contents, {"testing.(*M).Run", "testing.MainStart"})) return nullptr;
   return contains_any(contents, {"testing.(*chattyFlag).Set"}) ? &kMarked : &kPlain;
 }
 

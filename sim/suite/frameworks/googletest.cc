@@ -99,10 +99,9 @@ class GoogleTests final : public Framework {
 
 }  // namespace
 
-const Framework* as_googletest(std::string_view contents) {
+const Framework* googletest_tests() {
   static const GoogleTests kGoogleTest;
-  return contains_any(contents, {"GTEST_SHARD_INDEX", "_ZN7testing4TestC2Ev"}) ? &kGoogleTest
-                                                                               : nullptr;
+  return &kGoogleTest;
 }
 
 }  // namespace quorate::sim::program

@@ -11,15 +11,6 @@ namespace quorate::sim::program {
 
 namespace {
 
-// Where the launcher's own arguments begin. 0: the command does not start it.
-std::size_t start_of_launcher(const Arguments& words) {
-  for (std::size_t at = 1; at < words.size(); ++at)
-    if (words[at] == "org.junit.platform.console.ConsoleLauncher" ||
-        (words[at - 1] == "-jar" && contains_any(words[at], {"junit-platform-console"})))
-      return at + 1;
-  return 0;
-}
-
 // `id`: "[engine:junit-jupiter]/[class:A]/[nested-class:B]/[test-template:adds(int)]/[...]".
 std::string junit_method_of(const XmlElement& test, const std::string& id) {
   std::string owner = between(id, "[class:", "]"), method;
@@ -108,10 +99,9 @@ class JunitTests final : public Framework {
 
 }  // namespace
 
-const Framework* as_junit(const Launch& launch) {
+const Framework* junit_tests() {
   static const JunitTests kJunit;
-  const bool is_java = without_folder(launch.words.front()) == "java";
-  return is_java && start_of_launcher(launch.words) > 0 ? &kJunit : nullptr;
+  return &kJunit;
 }
 
 }  // namespace quorate::sim::program

@@ -2,7 +2,6 @@
 // named "FILE::NAME", or just "NAME" if its file is not one that `node --test` starts. "FILE::" is
 // a whole file: one that has no tests of node:test, or that fails outside of them.
 #include <algorithm>
-#include <filesystem>
 
 #include "sim/suite/frameworks/adapter_events.h"
 #include "sim/suite/frameworks/adapters.h"
@@ -12,30 +11,6 @@
 namespace quorate::sim::program {
 
 namespace {
-
-// Node reads no options after it.
-std::size_t first_file_of_node(const Arguments& words) {
-  return first_positional(words, {"-r",
-                                  "--require",
-                                  "--import",
-                                  "--loader",
-                                  "--experimental-loader",
-                                  "-C",
-                                  "--conditions",
-                                  "--env-file",
-                                  "--test-concurrency",
-                                  "--test-name-pattern",
-                                  "--test-skip-pattern",
-                                  "--test-reporter",
-                                  "--test-reporter-destination",
-                                  "--test-shard",
-                                  "--test-timeout",
-                                  "--test-isolation",
-                                  "--test-global-setup",
-                                  "--test-coverage-include",
-                                  "--test-coverage-exclude",
-                                  "--disable-warning"});
-}
 
 // A single test would also miss the thresholds that are meant for all.
 void remove_coverage(Launch& launch) {
@@ -104,16 +79,9 @@ class NodeTests final : public Framework {
 
 }  // namespace
 
-const Framework* as_node(const Launch& launch) {
+const Framework* node_tests() {
   static const NodeTests kNode;
-  const Arguments& words = launch.words;
-  const std::string program = std::filesystem::path(words.front()).filename();
-  if (program != "node" && program != "nodejs") return nullptr;
-  const auto file = words.begin() + static_cast<std::ptrdiff_t>(first_file_of_node(words));
-  const bool is_test = std::find(words.begin(), file, "--test") != file ||
-                       (file != words.end() && contains_any(text_of_script(launch, *file),
-                                                            {"'node:test'", R"("node:test")"}));
-  return is_test ? &kNode : nullptr;
+  return &kNode;
 }
 
 }  // namespace quorate::sim::program

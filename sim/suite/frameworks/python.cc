@@ -1,7 +1,6 @@
 // pytest and unittest. An adapter in the test's process lists and selects the tests, so their
 // arguments stay as they are: see quorate_exchange.py.
 #include <algorithm>
-#include <filesystem>
 #include <utility>
 
 #include "sim/suite/frameworks/adapter_events.h"
@@ -13,21 +12,9 @@ namespace quorate::sim::program {
 
 namespace {
 
-// Where the options of the interpreter end: at "-m", "-c" or a script.
-std::size_t end_of_python_options(const Arguments& words) {
-  const std::size_t end = first_positional(words, {"-W", "-X", "--check-hash-based-pycs"});
-  return words[end - 1] == "-m" || words[end - 1] == "-c" ? end - 1 : end;
-}
-
 bool ignores_python_path(const std::string& option) {
   return option.starts_with('-') && option.find_first_not_of("-bBEIOPqsSuv") == option.npos &&
          option.find_first_of("EI") != option.npos;
-}
-
-bool calls_unittest_main(const std::string& script) {
-  return std::ranges::any_of(split_lines(script), [](const std::string& line) {
-    return line.find("unittest.main(") < line.find_first_of("#`");
-  });
 }
 
 class PythonTests : public Framework {
@@ -115,21 +102,17 @@ class Unittest final : public PythonTests {
 
 }  // namespace
 
-const Framework* as_python(const Launch& launch) {
+const Framework* pytest_for(const Arguments& words) {
   static const Pytest kPytest;
+  const auto end = words.begin() + static_cast<std::ptrdiff_t>(end_of_python_options(words));
+  const bool is_interpreter = !starts_with_any(without_folder(words[0]), {"pytest", "py.test"});
+  return is_interpreter && std::any_of(words.begin(), end, ignores_python_path) ? nullptr
+                                                                                : &kPytest;
+}
+
+const Framework* unittest_tests() {
   static const Unittest kUnittest;
-  const Arguments& words = launch.words;
-  const std::string program = std::filesystem::path(words.front()).filename();
-  if (starts_with_any(program, {"pytest", "py.test"})) return &kPytest;
-  const std::size_t end = end_of_python_options(words);
-  if (!starts_with_any(program, {"python", "pypy"}) || end == words.size()) return nullptr;
-  if (words[end] != "-m")
-    return calls_unittest_main(text_of_script(launch, words[end])) ? &kUnittest : nullptr;
-  const std::string module = end + 1 < words.size() ? words[end + 1] : "";
-  if (module == "unittest") return &kUnittest;
-  const bool finds_plugin = std::none_of(
-      words.begin(), words.begin() + static_cast<std::ptrdiff_t>(end), ignores_python_path);
-  return module == "pytest" && finds_plugin ? &kPytest : nullptr;
+  return &kUnittest;
 }
 
 }  // namespace quorate::sim::program

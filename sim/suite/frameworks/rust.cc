@@ -85,9 +85,9 @@ class RustTests final : public Framework {
 
 }  // namespace
 
-const Framework* as_rust(std::string_view contents) {
+const Framework* rust_tests() {
   static const RustTests kRust;
-  return contains_any(contents, {"RUST_TEST_THREADS"}) ? &kRust : nullptr;
+  return &kRust;
 }
 
 }  // namespace quorate::sim::program

@@ -31,11 +31,6 @@ struct Format {
   // The beginnings of the lines with which a framework may end its report. An entry that ends in
   // "\n" must match the whole line.
   std::vector<std::string_view> summaries = {};
-  // Set for each test framework: a regular expression for the lines from its verdict on, if that
-  // says that all tests have passed. `^` is the beginning of any line.
-  std::string_view pass = {};
-  // The same for a line of its verdict that says that tests have failed. `tail` may leave no more.
-  std::string_view failure = {};
   // Returns the level of a line, for a logger that does not write levels as words.
   LogLevel (*level_of)(std::string_view line) = nullptr;
 };

@@ -115,12 +115,6 @@ std::size_t tap_number(std::string_view line) {
   return next == end || *next == ' ' ? number : 0;
 }
 
-bool has_plan(const Output& output) {
-  for (std::size_t at = 0; at < output.size(); ++at)
-    if (output[at].starts_with("1..")) return true;
-  return false;
-}
-
 // The error in the lines [at, end): its message, perhaps a diff or an excerpt of the code, and
 // calls.
 Cause check_in_section(const Output& output, const std::string& test, std::size_t at,
@@ -154,23 +148,6 @@ std::size_t next_heading(const Output& output, std::size_t at, StringList beginn
 }
 
 }  // namespace
-
-std::set<std::size_t> doubtful_tap_lines(const Output& output) {
-  constexpr std::size_t kFirstStatus = 100;
-  std::set<std::size_t> doubtful;
-  if (has_plan(output)) return doubtful;
-  std::size_t previous = 0;
-  for (std::size_t at = 0; at < output.size(); ++at) {
-    const std::string_view line = trimmed(output[at]);
-    const std::size_t number = tap_number(line);
-    if (number == 0) continue;
-    if (line.starts_with("ok ") || number == previous + 1 || number < kFirstStatus)
-      previous = number;
-    else
-      doubtful.insert(at);
-  }
-  return doubtful;
-}
 
 void read_tap(const Output& output, Causes& found) {
   const std::size_t first = found.size();

@@ -3,7 +3,6 @@
 #pragma once
 
 #include <algorithm>
-#include <set>
 
 #include "sim/support/endings/cause.h"
 #include "sim/support/endings/log_lines.h"
@@ -37,9 +36,6 @@ void read_doctest(const Output& output, Causes& found);
 void read_catch2(const Output& output, Causes& found);
 // read_node_tests.cc
 void read_tap(const Output& output, Causes& found);
-// The results that may be a script's own words, such as "not ok 503 retrying": the number is as
-// large as an HTTP status, and neither a plan nor the previous result shows that they are tests.
-std::set<std::size_t> doubtful_tap_lines(const Output& output);
 void read_node_spec(const Output& output, Causes& found);
 void read_mocha(const Output& output, Causes& found);
 void read_jest(const Output& output, Causes& found);

@@ -6,10 +6,7 @@
 #include "sim/support/endings/final_lines.h"
 #include "sim/support/endings/formats.h"
 #include "sim/support/endings/groups.h"
-#include "sim/support/endings/last_words.h"
 #include "sim/support/endings/log_lines.h"
-#include "sim/support/endings/readers.h"
-#include "sim/support/json/line_pattern.h"
 #include "sim/support/text/strings.h"
 
 namespace quorate::sim::endings {
@@ -23,27 +20,6 @@ bool sums_up_tests(std::string_view line) {
                                      : line.starts_with(summary);
     });
   });
-}
-
-std::optional<std::size_t> last_failed_verdict(const Output& output, const Format& format) {
-  const LinePattern failure{std::string(format.failure)};
-  for (std::size_t at = output.size(); at-- > 0;)
-    if (failure.is_in(std::string(output[at]))) return at;
-  return {};
-}
-
-bool passes_after(std::size_t line, const Output& output, const Format& format) {
-  const std::optional<std::size_t> verdict = output.find(line, {"% tests passed"});  // CTest's
-  const bool has_ctest_failed = verdict && !output.find(*verdict, {"100% tests passed"});
-  // CTest may repeat a test of any framework, and shows only the attempts that fail.
-  if (verdict && !has_ctest_failed &&
-      *verdict < output.find(line, {"Test project "}).value_or(output.size()))
-    return true;
-  // If CTest has failed, the passes before its verdict were those of its other tests.
-  std::string rest = std::string(output[line]) + '\n';
-  for (std::size_t at = (has_ctest_failed ? *verdict : line) + 1; at < output.size(); ++at)
-    (rest += output[at]) += '\n';
-  return LinePattern("(?m)" + std::string(format.pass)).is_in(rest);
 }
 
 }  // namespace
@@ -77,32 +53,6 @@ std::vector<std::string> verdicts_of_script(const Output& output, bool has_frame
     if (is_verdict && seen.insert(without_numbers(line)).second) verdicts.push_back(line);
   }
   return verdicts;
-}
-
-Causes failures_of_frameworks(const Output& output) {
-  const auto sure_checks = [doubtful = doubtful_tap_lines(output)](Causes all) {
-    std::erase_if(all, [&](const Cause& one) {
-      return one.kind != Cause::Kind::failed_check || doubtful.contains(one.line);
-    });
-    return all;
-  };
-  for (const Format& format : formats()) {
-    if (format.pass.empty() || output.size() == 0) continue;
-    Causes found;
-    format.read(output, found);
-    found = sure_checks(std::move(found));
-    const bool has_checks = !found.empty();
-    if (const std::optional<std::size_t> at = last_failed_verdict(output, format))
-      found.push_back({.kind = Cause::Kind::failed_check,
-                       .headline = output.text(*at),
-                       .message = output.text(*at),
-                       .line = *at});
-    if (found.empty() ||
-        passes_after(std::ranges::max(found, {}, &Cause::line).line, output, format))
-      continue;
-    return has_checks ? sure_checks(failed_checks_in(output)) : found;
-  }
-  return {};
 }
 
 }  // namespace quorate::sim::endings

@@ -34,8 +34,4 @@ std::string error_after_tests(const Output& output, const Cause& last_check);
 // and exit only at its end.
 std::vector<std::string> verdicts_of_script(const Output& output, bool has_framework);
 
-// Returns the failed checks that a test framework has printed, unless it has passed in a later run.
-// If the output has only the framework's summary, returns that line as the failure.
-Causes failures_of_frameworks(const Output& output);
-
 }  // namespace quorate::sim::endings

@@ -1,12 +1,15 @@
-"""A store in memory for one node, some of whose answers to a write have a nested error.
+"""A store in memory for one node, whose successful answers to a write have signs of refusal.
 
-    envelopes.py ADDRESS busy|degraded|forgets
+    envelopes.py ADDRESS busy|full|degraded|chatty|forgets|chatty_forgets
 
-busy      It refuses every third write. This is sound.
-degraded  From the third write on it reports a lost replica, but stores the value. This is sound.
-forgets   Like busy, but it also drops the fifth write, which it confirms.
+busy      It refuses every third write, with a nested error. This is sound.
+full      The same, with `false` in a list. This is sound.
+degraded  For a value of 16 bytes or more it reports a lost replica, but stores it. This is sound.
+chatty    It stores each value, but each answer has such signs, and an echo. This is sound.
+forgets   Like busy, but it also drops the fifth write, which it confirms. So does chatty_forgets.
 """
 import itertools
+import json
 import sys
 
 from http_node import Reply, found, serve
@@ -17,13 +20,21 @@ writes = itertools.count(1)
 
 
 def put(key: str, value: str) -> Reply:
-    nth = next(writes)
-    if MODE != "degraded" and nth % 3 == 0:
+    nth, is_new = next(writes), key not in values
+    if MODE in ("busy", "forgets") and nth % 3 == 0:
         return 200, '{"status": "ok", "data": {"error": "busy"}}'
-    if MODE != "forgets" or nth != 5:
+    if MODE == "full" and nth % 3 == 0:
+        return 200, '{"SET": [false, "MISCONF no space left"]}'
+    if not MODE.endswith("forgets") or nth != 5:
         values[key] = value
-    if MODE == "degraded" and nth >= 3:
+    if MODE == "full":
+        return 200, '{"SET": [true, "OK"]}'
+    if MODE == "degraded" and len(value) >= 16:
         return 200, '{"status": "ok", "replicas": [{"error": "down"}]}'
+    if MODE.startswith("chatty"):
+        return 200, json.dumps({"created": is_new, "replaced": not is_new, "index": nth,
+                                "note": f"{key} is {value}, without errors",
+                                "backup": {"error": "not configured"}})
     return 200, '{"status": "ok", "data": {"error": ""}}'
 
 

@@ -1,9 +1,10 @@
 """A store in memory for one node, with a limit on its values or its keys.
 
-    sizes.py ADDRESS [refuses|hangs|closes|mute|cuts|aborts|collides|picky]
+    sizes.py ADDRESS [refuses|hangs|closes|mute|slow|moves|fails|busy|cuts|aborts|collides|picky]
 
-It is sound without a limit, and with the first three. With `mute`, no read of over 64 KiB is
-answered, as if the client's buffer were too small. `picky` takes only the keys in the manual.
+It is sound without a limit, and with the first three. The next five confirm a value of over 64 KiB,
+but its read gets a closed connection, no answer, a redirect, the status 500, or 503. `picky` takes
+only the keys in the manual.
 """
 import os
 import sys
@@ -13,14 +14,20 @@ from http_node import Reply, found, serve
 
 LIMIT = sys.argv[2] if len(sys.argv) > 2 else ""
 LONGEST_VALUE, MOST_KEYS = 255, 500
+STATUSES = {"moves": 307, "fails": 500, "busy": 503}
 values: dict[str, str] = {}
 
 
 def get(key: str) -> Reply:
     if LIMIT == "collides" and key not in values and len(values) > MOST_KEYS:
         key = next(iter(values))
-    if LIMIT == "mute" and len(values.get(key, "")) > 65536:
-        sys.exit()
+    if len(values.get(key, "")) > 65536:
+        if LIMIT == "mute":
+            sys.exit()
+        if LIMIT == "slow":
+            time.sleep(3600)
+        if LIMIT in STATUSES:
+            return STATUSES[LIMIT], "record too long"
     return found(values.get(key))
 
 
