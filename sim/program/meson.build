@@ -16,8 +16,8 @@ program_sources = files('bench.cc', 'program_kind.cc', 'simulated_cluster.cc')
 
 # These run at each turn of a machine. Optimising them saves 9 % of a sweep of libraft.
 # -O3 would take a third longer to compile.
-program_hot = static_library('program_hot', cluster_hot_sources, simulated_hot_sources,
-  override_options: ['optimization=' + (level == '3' ? '2' : level)],
+program_hot = static_library('program_hot', machines_hot_sources, cluster_hot_sources,
+  simulated_hot_sources, override_options: ['optimization=' + (level == '3' ? '2' : level)],
   kwargs: on_demand + linux_args, dependencies: common_dep)
 program_dep = declare_dependency(dependencies: linux_dep, link_with: [
   program_hot,

@@ -236,7 +236,7 @@ TEST_CASE_FIXTURE(Run, "story: a node's line says only what was seen of the valu
   ask(1, "SET c1.7", "c1.7");
   carry(1, 3, "encoded");
   add(lead, 2, "leads in term 2").term = 2;
-  add(lead, 3, "now confirms the writes");
+  add(lead, 3, "counts as the leader now, by a guess");
   add(down, 1);
   const auto lines = [this] {
     tell();

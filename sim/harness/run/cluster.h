@@ -118,8 +118,8 @@ class Cluster {
   virtual std::string asked_words(const Request& request, bool is_try) const = 0;
   // Returns false if clients choose their nodes themselves, so that Request::node is unreliable.
   virtual bool aims_clients() const { return true; }
-  // Returns false if the nodes do not report a leader, and may have none. Faults then target the
-  // node that last confirmed a write, but reports do not call it a leader.
+  // Returns false if the nodes do not report a leader, and may have none. Faults then target a
+  // guessed one, and reports say that it is a guess.
   virtual bool names_leader(NodeId /*node*/) const { return true; }
   // Describes a node that has begun to lead. Returns an empty string if the node has a successor,
   // and the world only assumes that it still acts as a leader.

@@ -248,7 +248,7 @@ void Recorder::add_role(NodeId node) {
     lead.term = term.value();
     add(std::move(lead));
   } else if (has_changed && !term.is_none()) {
-    add(new_event(Type::lead, node.value(), "now confirms the writes"));
+    add(new_event(Type::lead, node.value(), "counts as the leader now, by a guess"));
   }
 }
 

@@ -228,8 +228,6 @@ void ClientMachines::note_reply(const Client& client, const Reply& reply) {
   run_.status.write_confirmed();
   has_abandoned_ = false;
   if (request.words.empty() && request.has_value()) confirmed_values_.push_back(request.value);
-  const NodeId last = run_.status.last_to_answer();
-  if (!last.is_none() && !run_.status.announces_lead(last)) run_.status.leads(last);
 }
 
 // A connection that could not be made is no answer.

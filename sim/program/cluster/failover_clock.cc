@@ -20,16 +20,10 @@ reports::Observation failover_of(std::int64_t took_us, std::int64_t stated_ms) {
 }  // namespace
 
 bool FailoverClock::reaches_majority(NodeId node) const {
-  const World& world = run_.world;
-  const auto runs = [&](NodeId one) {
-    return world.is_up(one) && world.paused_until(one) <= world.now();
-  };
   std::uint32_t reached = 0;
-  for (const NodeId peer : EachOf{role_.nodes})
-    if (runs(peer) && world.link(node.value(), peer.value()).blocked_until <= world.now() &&
-        world.link(peer.value(), node.value()).blocked_until <= world.now())
-      ++reached;
-  return runs(node) && 2 * reached > count_of(role_.nodes);
+  for (const NodeId peer : EachOf{run_.status.reached_by(node)})
+    if (run_.world.link(peer.value(), node.value()).blocked_until <= run_.world.now()) ++reached;
+  return 2 * reached > count_of(role_.nodes);
 }
 
 bool FailoverClock::has_any_majority() const {
@@ -46,8 +40,9 @@ void FailoverClock::look() {
   const bool is_first_away = !reaches_majority(first_of(role_.nodes)) && has_any_majority();
   first_away_since_ = is_first_away ? std::min(first_away_since_, world.now()) : Time::never();
   const NodeId leader = run_.status.leader(role_);
-  if (!leader.is_none() && leader != leader_) {
-    if (lost_at_ != Time::never() && is_announced_) count(world.now());
+  // A guess does not end a failover.
+  if (!leader.is_none() && leader != leader_ && (is_announced_ || lost_at_ == Time::never())) {
+    if (lost_at_ != Time::never()) count(world.now());
     leader_ = leader;
     has_majority_ = false;
     lost_at_ = Time::never();

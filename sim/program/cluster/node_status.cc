@@ -1,5 +1,8 @@
 #include "sim/program/cluster/node_status.h"
 
+#include <functional>
+#include <utility>
+
 #include "sim/harness/world/voters.h"
 #include "sim/support/text/strings.h"
 
@@ -11,8 +14,13 @@ NodeStatus::NodeStatus(const System& system, const World& world) : system_(syste
     node.joins = !contains(world.founders(), NodeId(n));
     if (!node.joins && system.starts_early) node.state = NodeState::up;
   }
-  for (const Role& one : system.roles)
+  for (const Role& one : system.roles) {
     if (one.offers.has_action("add") || one.offers.has_action("remove")) voters_ |= one.founders;
+    if (!announces_lead(first_of(one.nodes)))
+      leadership_of(first_of(one.nodes)).guess = std::make_unique<LeaderGuess>(
+          count_of(one.founders), microseconds(system.failover_ms * 1000 / 2),
+          std::bind_front(&NodeStatus::reached_by, this));
+  }
 }
 
 void NodeStatus::enter(NodeId node, NodeState state) {
@@ -34,9 +42,42 @@ bool NodeStatus::has_stayed_up(NodeId node, std::int64_t failovers) const {
 
 // ---- role
 
-void NodeStatus::leads(NodeId node) {
-  Leadership& leadership = leaderships_[first_of(role(node).nodes)];
-  if (leadership.leader != node) leadership = {node, ++term_};
+void NodeStatus::set_leader(Leadership& leadership, NodeId node) {
+  if (std::exchange(leadership.leader, node) != node && !node.is_none()) leadership.term = ++term_;
+}
+
+void NodeStatus::leads(NodeId node) { set_leader(leadership_of(node), node); }
+
+void NodeStatus::sent(NodeId from, NodeId to) {
+  Leadership& leadership = leadership_of(from);
+  if (!leadership.guess || from == to || !contains(role(from).nodes, to)) return;
+  leadership.guess->sent(from, to, world_.now());
+  set_leader(leadership, leadership.guess->leader());
+}
+
+void NodeStatus::asked_by_client(NodeId node) {
+  all_[node].asked_at = world_.now();
+  if (const auto& guess = leadership_of(node).guess) guess->asked_by_client(node, world_.now());
+}
+
+void NodeStatus::write_confirmed() {
+  has_confirmed_write_ = true;
+  if (last_to_answer_.is_none()) return;
+  Leadership& leadership = leadership_of(last_to_answer_);
+  if (!leadership.guess) return;
+  leadership.guess->confirmed_write(last_to_answer_, world_.now());
+  set_leader(leadership, leadership.guess->leader());
+}
+
+NodeSet NodeStatus::reached_by(NodeId node) const {
+  const auto runs = [this](NodeId one) {
+    return world_.is_up(one) && world_.paused_until(one) <= world_.now();
+  };
+  NodeSet reached = 0;
+  for (const NodeId peer : EachOf{runs(node) ? role(node).nodes : 0})
+    if (runs(peer) && world_.link(node.value(), peer.value()).blocked_until <= world_.now())
+      reached |= bit(peer);
+  return reached;
 }
 
 void NodeStatus::answered_client(NodeId node) {
@@ -46,7 +87,9 @@ void NodeStatus::answered_client(NodeId node) {
 
 void NodeStatus::lost_processes(NodeId node) {
   all_[node].emptied_at = world_.now();
-  if (leader(role(node)) == node) leaderships_[first_of(role(node).nodes)].leader = {};
+  Leadership& leadership = leadership_of(node);
+  if (leadership.guess) leadership.guess->lost_processes(node);
+  if (leadership.leader == node) leadership.leader = {};
   if (last_to_answer_ == node) last_to_answer_ = {};
 }
 

@@ -8,9 +8,12 @@
 // up for 10 x `failover_ms`. In a role that gets no requests, 1 x `failover_ms` is enough.
 #pragma once
 
+#include <memory>
+
 #include "sim/harness/world/per_node.h"
 #include "sim/harness/world/world.h"
 #include "sim/program/cluster/end_rules.h"
+#include "sim/program/machines/leader_guess.h"
 #include "sim/program/machines/machines.h"
 
 namespace quorate::sim::program {
@@ -29,6 +32,8 @@ class NodeStatus {
  public:
   // Both arguments must outlive this object.
   NodeStatus(const System& system, const World& world);
+  NodeStatus(const NodeStatus&) = delete;
+  NodeStatus& operator=(const NodeStatus&) = delete;
 
   // ---- state
 
@@ -48,9 +53,11 @@ class NodeStatus {
   // Returns whether the node's role has the key `leader` or `log_lines.leads`.
   bool announces_lead(NodeId node) const { return system_.settings_of(node).announces_lead(); }
 
-  // Notes that the node has printed that it leads, or has confirmed a write.
+  // Notes that the node has printed that it leads. In a role whose nodes do not, the leader is
+  // guessed from the traffic (leader_guess.h).
   void leads(NodeId node);
-  void asked_by_client(NodeId node) { all_[node].asked_at = world_.now(); }
+  void sent(NodeId from, NodeId to);
+  void asked_by_client(NodeId node);
   void answered_client(NodeId node);
   bool has_answered(NodeId node) const { return all_[node].has_answered; }
   void lost_processes(NodeId node);
@@ -66,9 +73,11 @@ class NodeStatus {
 
   // Returns when a client's machine has last sent bytes to the node.
   std::optional<Time> asked_at(NodeId node) const { return all_[node].asked_at; }
-  // These two return none once the node in question has lost its processes.
+  // Returns none once that node has lost its processes.
   NodeId leader(const Role& of) const { return leaderships_[first_of(of.nodes)].leader; }
-  NodeId last_to_answer() const { return last_to_answer_; }
+  // Returns the running nodes of the node's role to which no partition keeps it from sending,
+  // itself included. Empty if it is down or paused.
+  NodeSet reached_by(NodeId node) const;
   // Returns a number that grows with each new leader of the role. No two roles share a number.
   std::uint64_t term(const Role& of) const { return leaderships_[first_of(of.nodes)].term; }
   // Returns the voters of the node's role: its initial members, with the changes that are known to
@@ -89,7 +98,7 @@ class NodeStatus {
   void lost_data(NodeId node) { all_[node].has_lost_data = true; }
   void set_overdue(NodeId node, bool is_overdue) { all_[node].is_overdue = is_overdue; }
   void final_read_began() { has_final_read_begun_ = true; }
-  void write_confirmed() { has_confirmed_write_ = true; }
+  void write_confirmed();
   // Notes that the node need not answer in time before `until`.
   void delayed(NodeId node, Time until);
 
@@ -141,8 +150,11 @@ class NodeStatus {
   struct Leadership {
     NodeId leader;
     std::uint64_t term = 0;
+    std::unique_ptr<LeaderGuess> guess;  // null if the role's nodes announce their lead
   };
 
+  Leadership& leadership_of(NodeId node) { return leaderships_[first_of(role(node).nodes)]; }
+  void set_leader(Leadership& leadership, NodeId node);
   Duration present_life(NodeId node) const;
   NodeSet current_voters(const Role& of) const;
   bool is_newcomer(NodeId node) const;

@@ -289,7 +289,10 @@ void ProgramCluster::transmitted(Party from, Party to) {
   }
   if (is_client(from)) return;
   (is_client(to) ? has_node_answered_ : have_nodes_talked_) = true;
-  if (!is_client(to)) return partners_.add(from, to);
+  if (!is_client(to)) {
+    status_->sent(NodeId(from), NodeId(to));
+    return partners_.add(from, to);
+  }
   own_checks_->answered(to);
   status_->answered_client(NodeId(from));
   clients_->heard_from(to, NodeId(from));

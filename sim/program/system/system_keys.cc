@@ -97,9 +97,9 @@ Fields<System> keys_of_nodes() {
                  kOfRole}),
       of_role("leader", &RoleSettings::leader, a_text(),
               {"A regular expression for the line that a node prints when it "
-               "becomes leader. Without it or `log_lines.leads`, the node that last confirmed a "
-               "write counts as the leader. It tells faults and clients where to aim; no violation "
-               "depends on it.",
+               "becomes leader. Without it or `log_lines.leads`, the leader is guessed: it "
+               "is the node that keeps sending unasked to a majority. It tells faults and clients "
+               "where to aim; no violation depends on it.",
                kOfRole}),
       described("log_lines", shape_of_log_lines(),
                 {"[The lines](log_lines.md) in which a node says that it leads in a term, or has "

@@ -226,7 +226,7 @@ TEST_CASE("programs: a client in Python imports its modules before the run" *
   CHECK(programs.out.find("__pycache__") == std::string::npos);
 }
 
-TEST_CASE("programs: without the key `leader`, no report speaks of a leader") {
+TEST_CASE("programs: without the key `leader`, no report states a leader as a fact") {
   Programs programs;
   programs.make_server("", R"(if (strstr(in, "GET")) answer = "$-1\r\n")");
   programs.write("s.json", R"({"about": "A test.", "network": {"split_percent": 0},
@@ -234,7 +234,7 @@ TEST_CASE("programs: without the key `leader`, no report speaks of a leader") {
       {"at_ms": 5, "fault": "churn", "node": "node-1", "for_ms": 5, "by_us": 1000}]})");
   REQUIRE(programs.run("sed -i 's/\"nodes\": 1/\"nodes\": 3/' system.json") == 0);
   CHECK(programs.run("$Q replay s.json --system system.json --trace --show all") == 1);
-  CHECK(programs.says("now confirms the writes"));
+  CHECK(programs.says("counts as the leader now, by a guess"));
   CHECK(programs.says("for 5 ms one node after another is cut off"));
   for (const char* word : {"(leads)", "to lead", "no longer leads", "leader is"})
     CHECK_MESSAGE(programs.out.find(word) == std::string::npos, word);
