@@ -93,6 +93,8 @@ void add_init(Program& program) {
       "the current folder. quorate sees where the server listens, and tries\n"
       "a write and a read in RESP and HTTP. If neither works, it leaves you two HTTP\n"
       "requests or a client in Python to fill in; --measure then does the rest.\n"
+      "To pass the nodes a list HOST:PORT,..., write '{each:{address}:8000}', or\n"
+      "'{others:{address}:8000}' for one without the node itself.\n"
       "A compose file (.yaml or .yml) is read by `docker compose`, and nothing is run.\n"
       "The output of `docker compose config --format json` (.json) needs no docker.";
 }

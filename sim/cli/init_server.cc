@@ -73,6 +73,7 @@ class SystemDraft : public Survey {
       return kNotWritten;
     }
     state_promise();
+    promise_service();
     if (!save()) return kNotWritten;
     print("\nWrote " + reports::printable(file) + ":\n" + text() + '\n');
     say(to_do.empty() ? "Next:" : to_do);
@@ -93,6 +94,19 @@ class SystemDraft : public Survey {
     keys.push_back({"promises", "linearizable"});
     say(std::string("The promise `linearizable` forbids stale reads; ") +
         sim::program::kIfReadsMayBeStale + '.');
+  }
+
+  // Without this promise, a cluster that elects nobody while a node is down would pass. A user's
+  // own promises stay as they are.
+  void promise_service() {
+    const sim::reading::JsonValue* const promises = find(keys, "promises");
+    if (!serves_without_minority || promises == nullptr || promises->text() == nullptr ||
+        *promises->text() != "linearizable")
+      return;
+    sim::program::value_for(keys, "promises") =
+        std::vector<std::string>{"linearizable", "serves_without_minority"};
+    say("Writes went on without each minority of the nodes that was killed. The promise "
+        "`serves_without_minority` requires that in each run.");
   }
 
   // Starts a sweep that has only the time to try the system out. This process can't, since it has

@@ -24,6 +24,15 @@ std::string with_hints(std::string problem, const System& system) {
 
 }  // namespace
 
+// The failover is not known yet, so a beat counts for longer than any usual heartbeat's interval.
+CalmCluster::CalmCluster(Testbed& bed)
+    : guess(count_of(bed.system.asked_role().founders), milliseconds(1500),
+            [this](NodeId node) { return contains(killed_, node) ? 0 : kAllNodes & ~killed_; }),
+      bed_(bed),
+      kernel_(bed.begin_run()) {
+  take_over(bed.gaps());
+}
+
 void CalmCluster::with(const System& system, const Listener& on_error,
                        const std::function<void(CalmCluster&)>& use) try {
   if (const std::string missing = missing_mechanism(); !missing.empty()) throw CannotRun(missing);
@@ -120,6 +129,17 @@ std::string CalmCluster::open_data_file() const {
   return {};
 }
 
+void CalmCluster::start(Party node) {
+  killed_ &= ~bit(NodeId(node));
+  bed_.start_node(kernel_, node, bed_.system.nodes[node - 1].run);
+}
+
+void CalmCluster::kill(Party node) {
+  killed_ |= bit(NodeId(node));
+  guess.lost_processes(NodeId(node));
+  kernel_.kill_all(kernel_.machines.at(node));
+}
+
 bool CalmCluster::revive() {
   for (const auto& [node, words] : exits) {
     kill(node);
@@ -147,6 +167,17 @@ std::string CalmCluster::explained(Party node, const std::string& problem) {
   return with_hints(
       reports::with_differences(problem + (output.empty() ? "" : "\n") + output, differences(node)),
       bed_.system);
+}
+
+void CalmCluster::sent(Party from, Party to, std::size_t /*size*/) {
+  const auto is_asked = [this](Party machine) {
+    return !is_client(machine) && contains(bed_.system.asked_role().nodes, NodeId(machine));
+  };
+  if (from == to || !is_asked(to)) return;
+  if (is_asked(from))
+    guess.sent(NodeId(from), NodeId(to), now());
+  else
+    guess.asked_by_client(NodeId(to), now());
 }
 
 void CalmCluster::exited(Party machine, const Exit& exit) {

@@ -4,6 +4,7 @@
 #include <functional>
 
 #include "reports/model/difference.h"
+#include "sim/program/machines/leader_guess.h"
 #include "sim/program/output/observed_output.h"
 #include "sim/program/output/output_tail.h"
 #include "sim/program/preflight/leader_lines.h"
@@ -36,8 +37,8 @@ class CalmCluster final : GapCollector {
   // Returns the path of a file on disk that some node has mapped or open for writing; may be empty.
   std::string open_data_file() const;
   std::string leftovers() const;  // see words_on_leftovers()
-  void start(Party node) { bed_.start_node(kernel_, node, bed_.system.nodes[node - 1].run); }
-  void kill(Party node) { kernel_.kill_all(kernel_.machines.at(node)); }
+  void start(Party node);
+  void kill(Party node);
   // Restarts each node whose command has ended. Returns whether there was one.
   bool revive();
   // Returns the differences that may explain a failure of that node, or of the client.
@@ -51,12 +52,12 @@ class CalmCluster final : GapCollector {
   std::map<Party, std::string> exits;     // describes how each node's command has ended
   std::set<Moment> moments;               // what the nodes have done
   std::vector<NodeLine> lines;            // what the nodes have printed, without secrets
+  LeaderGuess guess;                      // of the role that clients ask
 
  private:
-  explicit CalmCluster(Testbed& bed) : bed_(bed), kernel_(bed.begin_run()) {
-    take_over(bed.gaps());
-  }
+  explicit CalmCluster(Testbed& bed);
 
+  void sent(Party from, Party to, std::size_t size) override;
   void did(Party machine, Moment what) override {
     if (!is_client(machine)) moments.insert(what);
   }
@@ -67,6 +68,7 @@ class CalmCluster final : GapCollector {
   Testbed& bed_;
   Kernel kernel_;
   std::map<Party, OutputTail> output_;
+  NodeSet killed_ = 0;
 };
 
 }  // namespace quorate::sim::program

@@ -15,7 +15,7 @@ namespace {
 const LinePattern& claim_of_lead() {
   static const LinePattern pattern(
       R"((?i)\b(bec[ao]m(e|es|ing)|elected|now|am|entering)\b[a-z ]* (leader|primary|master))"
-      R"(|\bwon\b|\bleads\b)");
+      R"(|\bwon\b|\bleads\b|\b(leader|primary|master) (of|for|in|at) (term|epoch|view))");
   return pattern;
 }
 
@@ -40,6 +40,23 @@ std::string leads_pattern_of(const std::string& line) {
   if (claim.empty() || term.empty()) return {};
   return with_varying_words({std::min(claim[0]->begin(), term[0]->begin()), term[2]->begin()}) +
          "{term}" + with_varying_words({term[2]->end(), std::max(claim[0]->end(), term[2]->end())});
+}
+
+// A line that a leader prints with each write would also come from one that was cut off.
+bool follows_leaders(const std::string& pattern, std::span<const NodeLine> lines,
+                     std::span<const SeenLeader> seen) {
+  const LinePattern compiled(pattern);
+  std::size_t next = 0, matches = 0;
+  Party last = 0;
+  for (const SeenLeader& leader : seen) {
+    for (; next < leader.lines; ++next)
+      if (compiled.is_in(lines[next].text)) {
+        last = lines[next].node;
+        ++matches;
+      }
+    if (last != leader.node) return false;
+  }
+  return matches <= seen.size();
 }
 
 bool has_one_node_per_term(const std::string& pattern, std::span<const NodeLine> lines) {
@@ -93,6 +110,34 @@ std::vector<NodeLine> telling_lines(std::span<const NodeLine> lines) {
   for (const NodeLine& line : lines)
     if (std::ranges::contains(chosen, &line)) result.push_back(line);
   return result;
+}
+
+std::string propose_leader(std::span<const NodeLine> lines, std::span<const SeenLeader> seen) {
+  constexpr std::size_t kMostForms = 50;  // each costs a pass over all lines
+  // The words without digits around one that means a leader.
+  static const LinePattern part(
+      R"((?i)(\b[a-z_]+\b\W+){0,3}\b(leader(ship)?|leads|leading|primary|master|won)\b)"
+      R"((\W+[a-z_]+\b){0,2})");
+  // Only the later winner may print that it misses a leader.
+  static const LinePattern denial(
+      R"((?i)\b(no|not|lost|dead|down|gone|silent|time[sd]? ?out|suspect\w*|fail\w*|try\w*)\b)");
+  if (std::ranges::all_of(seen, [&](const SeenLeader& one) { return one.node == seen[0].node; }))
+    return {};
+  std::set<std::string> tried{""};
+  std::string latest;
+  for (const NodeLine& line : lines) {
+    const std::string words = part.match_in(line.text);
+    if (words.empty() || denial.is_in(line.text)) continue;
+    const std::string claim = claim_of_lead().match_in(line.text);
+    for (const std::string& text : {claim, words}) {
+      if (tried.size() > kMostForms || !tried.insert(text).second) continue;
+      std::string pattern = with_varying_words(text);
+      if (!follows_leaders(pattern, lines, seen)) continue;
+      if (!claim.empty()) return pattern;
+      latest = std::move(pattern);
+    }
+  }
+  return latest;
 }
 
 std::string propose_leads(std::span<const NodeLine> lines) {

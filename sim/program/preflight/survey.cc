@@ -28,6 +28,7 @@ constexpr Duration kSettling = milliseconds(5000);         // for further ports,
 constexpr Duration kTimeToReplicate = milliseconds(200);   // between a write and its read
 constexpr Duration kTimeForRoutes = milliseconds(20'000);  // of one port
 constexpr Duration kTimeToAnswer = milliseconds(2000);
+constexpr Duration kFirstTimeout = milliseconds(20);  // of a write, unless writes take longer
 
 // The usual shapes of a key-value API, as values of the key `client`.
 JsonList http_clients(const std::string& authority) {
@@ -86,8 +87,10 @@ System bare_system(const Survey& survey) {
 
 class Surveyor {
  public:
-  Surveyor(Survey& survey, System system, CalmCluster& cluster)
-      : survey_(survey), system_(std::move(system)), cluster_(cluster) {}
+  Surveyor(Survey& survey, System system, CalmCluster& cluster, Duration timeout = kFirstTimeout)
+      : survey_(survey), system_(std::move(system)), cluster_(cluster), least_timeout_(timeout) {}
+
+  Duration least_timeout() const { return least_timeout_; }
 
   std::optional<Survey::Port> find_client() {
     cluster_.wait(kLongestStart,
@@ -127,7 +130,8 @@ class Surveyor {
     return port;
   }
 
-  std::string measure() {
+  // Returns nothing if `may_repeat`, and the start must be measured again with least_timeout().
+  std::optional<std::string> measure(bool may_repeat) {
     constexpr std::uint64_t kCallsOfSlowStart = 400;  // less than Python, Node and Java make
     constexpr std::int64_t kSlowStartMs = 200;
     const Time start = cluster_.now();
@@ -140,6 +144,7 @@ class Surveyor {
     const std::int64_t write_ms = ms_until_write();
     refuse_exits();
     if (write_ms < 0) give_up(kFirstClient, why_no_write());
+    if (raises_timeout() && may_repeat) return {};
     survey_.say("A write was confirmed, and read back.");
     ready_ms_ = listens_ms + write_ms;
     if (ready_ms_ >= kSlowStartMs || calls >= kCallsOfSlowStart) {
@@ -156,6 +161,7 @@ class Surveyor {
       measure_failover();
     } catch (const CannotRun&) {  // as when a node spins without its peer, which a sweep will show
     }
+    add_leader();
     propose_log_lines();
     return choices;
   }
@@ -369,6 +375,7 @@ class Surveyor {
       const bool is_ambiguous = guess_ != nullptr && write.ambiguous_status != 0;
       if ((write.kind != Reply::Kind::ok && !is_ambiguous) || !reads_back(node)) continue;
       if (is_ambiguous) guess_->push_back({"confirmed", std::vector{write.ambiguous_status}});
+      writer_ = node;
       return true;
     }
     return false;
@@ -377,16 +384,27 @@ class Surveyor {
   // Negative if no write is read back. The timeout grows with the time that has passed, so the
   // result is about equally precise for fast and for slow systems.
   std::int64_t ms_until_write() {
-    constexpr Duration kFirstTimeout = milliseconds(20);
     constexpr std::int64_t kTimeoutDivisor = 8;
     confirmations_.clear();
     const Time start = cluster_.now();
     for (Duration past; past < kLongestStart; past = cluster_.now() - start) {
-      const Duration timeout = kFirstTimeout + microseconds(past.us() / kTimeoutDivisor);
-      if (stores_value(timeout)) return (confirmed_at_ - start).us() / 1000;
-      cluster_.wait(timeout);
+      const Duration growth = microseconds(past.us() / kTimeoutDivisor);
+      if (stores_value(least_timeout_ + growth)) return (confirmed_at_ - start).us() / 1000;
+      cluster_.wait(kFirstTimeout + growth);
     }
     return -1;
+  }
+
+  // Times one more write, now that writes work. If it takes longer than the first timeout, then
+  // ms_until_write() has abandoned attempts that would have succeeded, and its result is too high.
+  bool raises_timeout() {
+    const Time start = cluster_.now();
+    cluster_.timeout = kLongestStart;
+    if (ask(writer_, /*is_write=*/true).kind != Reply::Kind::ok) return false;
+    const Duration took = cluster_.now() - start;
+    if (took <= least_timeout_) return false;
+    least_timeout_ = took + microseconds(took.us() / 4);
+    return true;
   }
 
   // Has a line for each node, since a follower's refusal would hide that the leader is silent.
@@ -511,35 +529,91 @@ class Surveyor {
     }
   }
 
-  // Each node is killed in turn, so one of the kills hits the leader.
-  void measure_failover() {
+  void note_leader() {
+    if (const NodeId leader = cluster_.guess.leader(); !leader.is_none())
+      leaders_.push_back({cluster_.lines.size(), leader.value()});
+  }
+
+  struct Outage {
+    std::int64_t ms = -1;         // until a write; negative if none works
+    bool is_too_high = false;     // see raises_timeout()
+    std::vector<NodeLine> lines;  // of the other nodes
+  };
+
+  // Kills the nodes, waits for a write, and starts them again if there is one.
+  Outage outage_of(NodeSet nodes) {
+    revive();
+    has_revived_ = false;
+    const std::size_t earlier_lines = cluster_.lines.size();
+    for (const NodeId node : EachOf{nodes}) cluster_.kill(node.value());
+    Outage outage{.ms = ms_until_write(), .lines = {}};
+    if (outage.ms < 0) return outage;
+    outage.lines = telling_lines(std::span(cluster_.lines).subspan(earlier_lines));
+    cluster_.guess.confirmed_write(writer_, cluster_.now());
+    note_leader();
+    outage.is_too_high = raises_timeout();
+    for (const NodeId node : EachOf{nodes}) cluster_.start(node.value());
+    cluster_.wait(milliseconds(ready_ms_) + kSettling);
+    note_leader();
+    return outage;
+  }
+
+  // Each node is killed in turn, so one of the kills hits the leader. Writes may take longer while
+  // a node is down, as with a client that waits for it; then the kills begin again, once.
+  void measure_failover(bool may_repeat = true) {
     constexpr std::int64_t kLeastMs = 100, kMostMs = 60'000;
     if (count_of(asked_) == 1) return;
     cluster_.on_error = nullptr;
-    std::int64_t longest_ms = 0;
-    std::vector<NodeLine> lines;
+    note_leader();
+    Outage longest;
+    bool have_others_exited = false;
     for (const NodeId node : EachOf{asked_}) {
-      revive();
-      has_revived_ = false;
-      const std::size_t earlier_lines = cluster_.lines.size();
       survey_.say("Killing " + system_.name_of(node.value()) + ", to measure a failover.");
-      cluster_.kill(node.value());
-      const std::int64_t ms = ms_until_write();
-      if (ms < 0)
+      Outage outage = outage_of(bit(node));
+      if (outage.ms < 0)
         return survey_.say("No write works without " + system_.name_of(node.value()) + '.');
-      if (ms > longest_ms && !has_revived_) {  // if another node has exited, that was no failover
-        longest_ms = ms;
-        lines = telling_lines(std::span(cluster_.lines).subspan(earlier_lines));
+      if (outage.is_too_high && outage.ms >= kLeastMs && may_repeat) return measure_failover(false);
+      have_others_exited = have_others_exited || has_revived_;  // then that was no failover
+      if (outage.ms > longest.ms && !has_revived_) longest = std::move(outage);
+    }
+    if (longest.ms >= kLeastMs) {
+      value_for(survey_.keys, "failover_ms") = std::min((longest.ms + 99) / 100 * 100, kMostMs);
+      survey_.say("With one node killed, a write took up to " + std::to_string(longest.ms) +
+                  " ms." + (longest.lines.empty() ? "" : " Meanwhile the others printed:"));
+      for (const auto& [node, line] : longest.lines)
+        survey_.quote(system_.name_of(node) + "  " + line);
+    }
+    survey_.serves_without_minority = !have_others_exited && serves_without_minorities();
+  }
+
+  // REQUIRES: writes go on without any one node. Kills each node with its next ones.
+  bool serves_without_minorities() {
+    const std::uint32_t size = count_of(asked_), minority = (size - 1) / 2;
+    if (minority == 0 || system_.has_roles ||
+        !system_.asked_role().offers.has_fault(FaultKind::crash))
+      return false;
+    for (std::uint32_t first = 0; first < size && minority > 1; ++first) {
+      NodeSet nodes = 0;
+      std::vector<std::string> names;
+      for (std::uint32_t nth = first; nth < first + minority; ++nth) {
+        nodes |= bit(NodeId(nth % size + 1));
+        names.push_back(system_.name_of(nth % size + 1));
       }
-      cluster_.start(node.value());
-      cluster_.wait(milliseconds(ready_ms_) + kSettling);
+      survey_.say("Killing " + join(names, ", ") + " together.");
+      if (outage_of(nodes).ms >= 0 && !has_revived_) continue;
+      survey_.say("The others do not go on without them.");
+      return false;
     }
-    if (longest_ms >= kLeastMs) {
-      value_for(survey_.keys, "failover_ms") = std::min((longest_ms + 99) / 100 * 100, kMostMs);
-      survey_.say("With one node killed, a write took up to " + std::to_string(longest_ms) +
-                  " ms." + (lines.empty() ? "" : " Meanwhile the others printed:"));
-      for (const auto& [node, line] : lines) survey_.quote(system_.name_of(node) + "  " + line);
-    }
+    return true;
+  }
+
+  void add_leader() const {
+    if (system_.settings_of(NodeId(first_)).announces_lead()) return;
+    const std::string pattern = propose_leader(cluster_.lines, leaders_);
+    if (pattern.empty()) return;
+    keys_of_servers(survey_.keys).push_back({"leader", pattern});
+    survey_.say("Each new leader printed a line with " + in_quotes(pattern) +
+                ", so the key `leader` aims faults by it.");
   }
 
   void propose_log_lines() const {
@@ -567,6 +641,7 @@ class Surveyor {
   Survey& survey_;
   System system_;  // with the client that is being tried
   CalmCluster& cluster_;
+  Duration least_timeout_;  // of a write
   const NodeSet asked_ = system_.asked_role().founders;
   const Party first_ = first_of(asked_).value();
   JsonObject* guess_ = nullptr;  // the HTTP client that is being tried, unless it is the user's
@@ -576,12 +651,13 @@ class Surveyor {
   std::map<std::string, Time> confirmations_;
   std::int64_t ready_ms_ = 0;
   bool has_revived_ = false;
+  std::vector<SeenLeader> leaders_;
   int writes_ = 0;
-  // The last write: its value, its confirmation, and the node that has returned it.
+  // The last write: its value, its confirmation, and the nodes that have taken and returned it.
   std::string value_;
   Time confirmed_at_;
   bool was_synced_ = false;
-  NodeId reader_;
+  NodeId writer_, reader_;
 };
 
 }  // namespace
@@ -621,11 +697,14 @@ std::string Survey::measure() {
   if (!system.has_registers())
     throw BadInput(file + R"(: only a system with a "client" of registers can be measured)");
   say("Measuring the start, with the client.");
-  std::string choices;
-  CalmCluster::with(system, on_error, [&](CalmCluster& cluster) {
-    choices = Surveyor(*this, system, cluster).measure();
-  });
-  return choices;
+  std::optional<std::string> choices;
+  for (Duration timeout = kFirstTimeout; !choices;)
+    CalmCluster::with(system, on_error, [&](CalmCluster& cluster) {
+      Surveyor surveyor(*this, system, cluster, timeout);
+      choices = surveyor.measure(/*may_repeat=*/timeout == kFirstTimeout);
+      timeout = surveyor.least_timeout();
+    });
+  return *choices;
 }
 
 }  // namespace quorate::sim::program

@@ -38,6 +38,8 @@ struct Survey {
   CalmCluster::Listener quote;     // gets a line to be shown as it is
   CalmCluster::Listener on_error;  // gets the errors that nodes print
   NodeSet portless = 0;            // the nodes that have no port, while others do
+  // By measure(): with three nodes or more, writes went on without each minority that it tried.
+  bool serves_without_minority = false;
 };
 
 // Returns how a built-in client names that port, and adds the key `server` if it needs that.

@@ -288,10 +288,59 @@ TEST_CASE("init: measures a failover, and none where one node is needed") {
   CHECK(programs.says("node-2  n2 leads (n2, term 2)"));
   CHECK(programs.says(R"("log_lines": {"leads": "leads \\(\\w+, term {term}"})"));
   CHECK_FALSE(has(programs.text_of("system.json"), "log_lines"));
+  CHECK(has(programs.text_of("system.json"), R"("leader": "leads")"));
+  CHECK(has(programs.text_of("system.json"), R"(["linearizable", "serves_without_minority"])"));
   REQUIRE(programs.run("sed -i s/1100/77/ system.json && $Q init --measure system.json") == 0);
   CHECK(has(programs.text_of("system.json"), R"("failover_ms": 1100)"));
   REQUIRE(programs.run("$Q init --out fixed.json -- ./node {id} 999999 {address}") == 0);
-  CHECK_FALSE(has(programs.out, "failover_ms"));
+  for (const char* key : {"failover_ms", "\"leader\"", "serves_without_minority"})
+    CHECK_FALSE(has(programs.out, key));
+}
+
+// Confirms a write after argv[1] ms, or after argv[2] ms while a node is down, if no more than
+// argv[3] of the argv[4] nodes are.
+constexpr const char* kSlowWriter = R"(
+  const int listener = socket(AF_INET, SOCK_STREAM, 0);
+  setsockopt(listener, SOL_SOCKET, SO_REUSEADDR, &(int){1}, sizeof(int));
+  bind(listener, &(struct sockaddr_in){AF_INET, htons(6379)}, 16), listen(listener, 999);
+  signal(13, 1), signal(17, 1);  // ignores SIGPIPE and SIGCHLD
+  for (char value[99] = "";;) {
+    const int client = accept(listener, 0, 0);
+    char in[99] = "";
+    if (read(client, in, 98) > 0 && sscanf(in, "*3 $3 SET $%*d %*s $%*d %s", value) != 1)
+      dprintf(client, *value ? "$%zu\r\n%s\r\n" : "$-1\r\n", strlen(value), value);
+    else if (*in && fork() == 0) {
+      int down = 0;
+      for (int id = 1; id <= atoi(argv[4]); ++id) {
+        const int peer = socket(AF_INET, SOCK_STREAM, 0);
+        down -= connect(peer, &(struct sockaddr_in){AF_INET, htons(6379), {htonl(0x7f000100 + id)}}, 16);
+        close(peer);
+      }
+      usleep(1000 * atoi(argv[down ? 2 : 1]));
+      dprintf(client, down > atoi(argv[3]) ? "-NOQUORUM\r\n" : "+OK\r\n"), exit(0);
+    }
+    close(client);
+  })";
+
+TEST_CASE("init: a slow write is not taken for a failover of ten times its length") {
+  Programs programs;
+  programs.compile_main(kSlowWriter);
+  REQUIRE(programs.run("$Q init -- ./node 250 250 1 3 {address}") == 0);
+  CHECK(programs.says(R"("failover_ms": 300)"));
+  CHECK(programs.says(R"("warm_up_ms": 1000)"));
+  REQUIRE(programs.run("$Q init --out waits.json -- ./node 1 450 1 3 {address}") == 0);
+  CHECK(programs.says(R"("failover_ms": 500)"));
+}
+
+TEST_CASE("init: five nodes serve without a minority only if they do without two") {
+  Programs programs;
+  programs.compile_main(kSlowWriter);
+  for (const std::string most_down : {"1", "2"}) {
+    REQUIRE(programs.run("$Q init --nodes 5 --out " + most_down + ".json -- ./node 1 1 " +
+                         most_down + " 5 {address}") == 0);
+    CHECK(programs.text_of(most_down + ".json").contains("serves_without_minority") ==
+          (most_down == "2"));
+  }
 }
 
 TEST_CASE("a sweep says if failover_ms is far off, and so do its shards together") {
