@@ -56,7 +56,9 @@ Signature signature_of_crash(std::string kind, const Frames& frames) {
 }
 
 bool is_named_by_callers(const Cause& cause, const Frames& frames) {
-  return !cause.source.empty() && !has_users_line(cause, frames) && !own_frames(frames).empty();
+  // In a stripped program the callers are addresses, which change with each build.
+  return !cause.source.empty() && !has_users_line(cause, frames) &&
+         std::ranges::any_of(own_frames(frames), has_name);
 }
 
 Signature signature_of_cause(const Cause& cause, const Frames& frames) {

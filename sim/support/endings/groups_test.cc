@@ -40,6 +40,8 @@ TEST_CASE("groups: a library's line names a failure only if there is no stack") 
         "kv.cc: no, in load, called by start");
   CHECK(group_of_assertion("src/core.c:7", {close, load}) == "kv.cc: no, in load");
   CHECK(group_of_assertion("/usr/include/boost/array.hpp:7", {}) == "array.hpp:7: no");
+  const CodeAddress stripped{"/kv", 4, "", ""};
+  CHECK(group_of_assertion("/usr/include/boost/array.hpp:7", {stripped}) == "array.hpp:7: no");
 }
 
 TEST_CASE("groups: only the program's own functions count, inlined or not") {
