@@ -77,12 +77,18 @@ bool FailureMatch::fits(const LinePattern& pattern, const Violated& failure,
 }
 
 std::string match_for(const endings::Signature& signature) {
+  // A * stands for words with a digit. Without them, the rest may fit any other message.
+  const auto pattern_of = [](const std::string& field) {
+    std::vector<std::string> literals;
+    for (const auto part : std::views::split(field, '*'))
+      literals.push_back(LinePattern::literal(std::string_view(part)));
+    return join(literals, R"(\S*[*\d].*)");
+  };
   std::vector<std::string> parts;  // in the order of place_text()
   for (const std::string& field :
        {signature.subtest, signature.ending, signature.kind, signature.message,
         signature.functions.empty() ? "" : signature.functions.front(), signature.origin})
-    for (const auto part : std::views::split(field, '*'))
-      if (!part.empty()) parts.push_back(LinePattern::literal(std::string_view(part)));
+    if (!field.empty()) parts.push_back(pattern_of(field));
   return join(parts, ".*");
 }
 
