@@ -1,7 +1,10 @@
 #include "sim/program/system/compose_values.h"
 
 #include <algorithm>
+#include <cmath>
+#include <cstdlib>
 #include <functional>
+#include <sstream>
 #include <utility>
 
 #include "sim/linux/host/host_files.h"
@@ -117,6 +120,17 @@ std::string tokens_of(std::string_view text) {
   return ascii_lower(tokens.ends_with(' ') ? tokens : tokens + ' ');
 }
 
+// Returns the number for which YAML takes an unquoted word, such as 1.50, 1e3 or 0755.
+std::optional<double> number_in(std::string word) {
+  std::erase(word, '_');
+  if (word.starts_with("0o")) word.erase(1, 1);
+  char* end = nullptr;
+  auto number = static_cast<double>(std::strtoll(word.c_str(), &end, 0));
+  if (*end != '\0') number = std::strtod(word.c_str(), &end);
+  return !word.empty() && *end == '\0' && std::isfinite(number) ? std::optional(number)
+                                                                : std::nullopt;
+}
+
 class ValueTaker {
  public:
   ValueTaker(const ComposeProject& project, const ComposePlaces& places,
@@ -126,8 +140,13 @@ class ValueTaker {
         not_secret_(not_secret),
         dotenv_(dotenv_of_compose(places.dotenv, host::variable)),
         lookup_(lookup_with(host::variable, dotenv_)) {
-    if (project.public_files)
-      for (const std::string& text : *project.public_files) public_tokens_ += tokens_of(text);
+    if (!project.public_files) return;
+    for (const std::string& text : *project.public_files) {
+      public_tokens_ += tokens_of(text);
+      std::istringstream words(text);
+      for (std::string word; words >> word;)
+        if (const auto number = number_in(word)) public_numbers_.insert(*number);
+    }
   }
 
   // Returns the words that replace those of `path`.
@@ -168,8 +187,13 @@ class ValueTaker {
   OutsideValues made;
 
  private:
-  bool is_in_public_file(const std::string& text) const {
-    return !project_.public_files || public_tokens_.contains(tokens_of(text));
+  // Compose rewrites a number or a date that has no quotes.
+  bool is_in_public_file(std::string_view text) const {
+    constexpr std::string_view kMidnight = " 00:00:00 +0000 UTC";
+    if (text.ends_with(kMidnight)) text.remove_suffix(kMidnight.size());
+    const std::optional<double> number = number_in(std::string(text));
+    return !project_.public_files || public_tokens_.contains(tokens_of(text)) ||
+           (number && public_numbers_.contains(*number));
   }
   static bool is_option(const std::string& word) {
     return word.starts_with("--") &&
@@ -299,6 +323,7 @@ class ValueTaker {
   const Dotenv dotenv_;
   const VariableLookup lookup_;
   std::string public_tokens_;
+  std::set<double> public_numbers_;
   TextsByName meanings_;  // by the name of a secret
   std::string name_;      // for a copy of the present value
 };

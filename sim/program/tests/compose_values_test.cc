@@ -196,11 +196,19 @@ TEST_CASE_FIXTURE(ComposeValues,
 TEST_CASE_FIXTURE(ComposeValues,
                   "compose values: git tells whether those of a further file are public" *
                       Needs{"git"}) {
-  overriding = {{"environment", {{"KEY", "madeup-key"}, {"TEXT", "it's \"a\" b\tc\nd"}}}};
+  overriding = {{"environment",
+                 {{"KEY", "madeup-key"},
+                  {"TEXT", "it's \"a\" b\tc\nd"},
+                  {"PYTHON", "3.1"},
+                  {"MODE", "493"},
+                  {"DAY", "2024-01-02 00:00:00 +0000 UTC"}}}};
   write("more.yaml", R"(services:
   db:
     environment:
       KEY: madeup-key
+      PYTHON: 3.10
+      MODE: 0755
+      DAY: 2024-01-02
       TEXT: "it's \"a\"
         b\tc\nd"
 )");
