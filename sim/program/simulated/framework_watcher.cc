@@ -52,6 +52,7 @@ bool is_framework(const FileSystem& disk, const Process& process) {
     const std::string from_start = std::filesystem::path(first_folder_of(process)) / word;
     return whole_contents(disk, file ? file : regular_file_at(disk, process, from_start));
   };
+  if (without_folder(process.program) == "ctest") return true;
   if (const auto named = framework_in_command(zero_terminated_words(process.command_line), script))
     return *named != KnownFramework::none;
   const FileRef program = regular_file_at(disk, process, process.program);

@@ -192,6 +192,10 @@ TEST_CASE_FIXTURE(CompiledSuite, "scripts: a compiled framework is known by its 
   CHECK_FALSE(warns("test", "$here/suite 999 & sleep 0.01"));
 }
 
+TEST_CASE_FIXTURE(CompiledSuite, "scripts: CTest counts as a framework" * Needs{"ctest"}) {
+  CHECK(warns("finally", "echo 'add_test(a false)' >CTestTestfile.cmake; ctest | cat"));
+}
+
 TEST_CASE_FIXTURE(CompiledSuite, "scripts: an ignored failure leaves the sweep undecided" *
                                      Needs{"python3"} * Needs{"curl"}) {
   system.update({{"warm_up_ms", 500}, {"drills", Json::array({"cut_off"})}});
