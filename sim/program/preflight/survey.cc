@@ -540,8 +540,9 @@ class Surveyor {
     std::vector<NodeLine> lines;  // of the other nodes
   };
 
-  // Kills the nodes, waits for a write, and starts them again if there is one.
-  Outage outage_of(NodeSet nodes) {
+  // Kills the nodes, waits for a write, and starts them again if there is one. With
+  // `restarts_others`, a write must also work after the others have restarted without them.
+  Outage outage_of(NodeSet nodes, bool restarts_others = false) {
     revive();
     has_revived_ = false;
     const std::size_t earlier_lines = cluster_.lines.size();
@@ -552,6 +553,11 @@ class Surveyor {
     cluster_.guess.confirmed_write(writer_, cluster_.now());
     note_leader();
     outage.is_too_high = raises_timeout();
+    if (restarts_others) {
+      for (const NodeId node : EachOf{asked_ & ~nodes}) cluster_.kill(node.value());
+      for (const NodeId node : EachOf{asked_ & ~nodes}) cluster_.start(node.value());
+      if (ms_until_write() < 0) return {};
+    }
     for (const NodeId node : EachOf{nodes}) cluster_.start(node.value());
     cluster_.wait(milliseconds(ready_ms_) + kSettling);
     note_leader();
@@ -586,22 +592,23 @@ class Surveyor {
     survey_.serves_without_minority = !have_others_exited && serves_without_minorities();
   }
 
-  // REQUIRES: writes go on without any one node. Kills each node with its next ones.
+  // Kills each node with its next ones. A sweep also restarts the others meanwhile, which some
+  // sound stores do not survive, since they wait for all peers at their start.
   bool serves_without_minorities() {
     const std::uint32_t size = count_of(asked_), minority = (size - 1) / 2;
     if (minority == 0 || system_.has_roles ||
         !system_.asked_role().offers.has_fault(FaultKind::crash))
       return false;
-    for (std::uint32_t first = 0; first < size && minority > 1; ++first) {
+    for (std::uint32_t first = 0; first < size; ++first) {
       NodeSet nodes = 0;
       std::vector<std::string> names;
       for (std::uint32_t nth = first; nth < first + minority; ++nth) {
         nodes |= bit(NodeId(nth % size + 1));
         names.push_back(system_.name_of(nth % size + 1));
       }
-      survey_.say("Killing " + join(names, ", ") + " together.");
-      if (outage_of(nodes).ms >= 0 && !has_revived_) continue;
-      survey_.say("The others do not go on without them.");
+      survey_.say("Killing " + join(names, " and ") + ", and restarting the others.");
+      if (outage_of(nodes, /*restarts_others=*/true).ms >= 0 && !has_revived_) continue;
+      survey_.say("The others do not go on, so they get no promise `serves_without_minority`.");
       return false;
     }
     return true;

@@ -298,12 +298,17 @@ TEST_CASE("init: measures a failover, and none where one node is needed") {
 }
 
 // Confirms a write after argv[1] ms, or after argv[2] ms while a node is down, if no more than
-// argv[3] of the argv[4] nodes are.
+// argv[3] of the argv[4] nodes are. With argv[5] "waits", it waits for all nodes at its start.
 constexpr const char* kSlowWriter = R"(
   const int listener = socket(AF_INET, SOCK_STREAM, 0);
   setsockopt(listener, SOL_SOCKET, SO_REUSEADDR, &(int){1}, sizeof(int));
   bind(listener, &(struct sockaddr_in){AF_INET, htons(6379)}, 16), listen(listener, 999);
   signal(13, 1), signal(17, 1);  // ignores SIGPIPE and SIGCHLD
+  for (int id = 1; id <= atoi(argv[4]) && *argv[5] == 'w'; usleep(10000)) {
+    const int peer = socket(AF_INET, SOCK_STREAM, 0);
+    id += !connect(peer, &(struct sockaddr_in){AF_INET, htons(6379), {htonl(0x7f000100 + id)}}, 16);
+    close(peer);
+  }
   for (char value[99] = "";;) {
     const int client = accept(listener, 0, 0);
     char in[99] = "";
@@ -330,6 +335,13 @@ TEST_CASE("init: a slow write is not taken for a failover of ten times its lengt
   CHECK(programs.says(R"("warm_up_ms": 1000)"));
   REQUIRE(programs.run("$Q init --out waits.json -- ./node 1 450 1 3 {address}") == 0);
   CHECK(programs.says(R"("failover_ms": 500)"));
+}
+
+TEST_CASE("init: nodes that need all peers to start get no promise to serve without one") {
+  Programs programs;
+  programs.compile_main(kSlowWriter);
+  REQUIRE(programs.run("$Q init -- ./node 1 1 1 3 waits {address}") == 0);
+  CHECK_FALSE(programs.text_of("system.json").contains("serves_without_minority"));
 }
 
 TEST_CASE("init: five nodes serve without a minority only if they do without two") {
