@@ -7,6 +7,7 @@
 
 #include "core/base/bad_input.h"
 #include "sim/program/output/output_tail.h"
+#include "sim/suite/frameworks/arguments.h"
 #include "sim/suite/project_disk.h"
 #include "sim/suite/tool_report.h"
 #include "sim/support/json/json_text.h"
@@ -82,6 +83,9 @@ CtestEntries entries_of_ctest(const Invocation& tool) {
   // A word of the user's before our option could take it as a value, and the tests would run.
   Arguments words = tool.words;
   words.insert(words.end() - std::ssize(without_env(tool).words) + 1, "--show-only=json-v1");
+  // A listing would replace the user's last reports by empty ones.
+  for (const char* const option : {"--output-junit", "--output-log", "-O"})
+    take_option(words, option);
   const ToolResult result = ask_tool(words);
   const std::size_t begin = ('\n' + result.output).find("\n{");
   if (!result.has_succeeded || begin == std::string::npos) refuse_listing(result);

@@ -328,9 +328,10 @@ void TestKind::diagnose(const Scenario& scenario, const Violated& seen,
                         reports::ReplayResult& story) const {
   failed_seeds_.emplace(scenario.file, story.seed);
   diagnose_test(*this, options.demands, scenario, seen, story);
-  // Other commands have the scenario "(all together)" for this.
+  // Other commands have the scenario "(all together)" for this. A saved flake has its faults in
+  // the scenario, and so fails with each seed, too.
   if (declares_tests(invocation_->words) && !options.is_whole && passes_as_typed_ != false &&
-      always_fails(*this, scenario) && passes_as_typed())
+      scenario.faults.empty() && always_fails(*this, scenario) && passes_as_typed())
     story.violations.front().sentence +=
         "; but the command passes as it was typed, so this test may need another one: --whole "
         "sweeps them together";

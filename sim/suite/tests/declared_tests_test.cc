@@ -23,6 +23,9 @@ TEST_CASE_FIXTURE(Declared, "ctest: a flake has its test and assertion, and repl
   CHECK(run(printed_command()) == 1);
   CHECK(outcomes("--seeds 1 -- env A=1 ctest --test-dir build -E flip") == "exit 0; fine passed");
   CHECK(outcomes("--seeds 1 --whole -- ctest --test-dir build -E flip") == "exit 0; ctest passed");
+  write("build/last.xml", "mine");
+  CHECK(sweep("--seeds 1 -- ctest --test-dir build -E flip --output-junit last.xml") == 0);
+  CHECK(text_of("build/last.xml") == "mine");
   CHECK(sweep("-- ctest --test-dir build -R none") == 2);
   run("rm coin");
   CHECK(sweep("-- ctest --test-dir build") == 2);
