@@ -242,7 +242,9 @@ Fields<System> keys_of_clients() {
             {"The longest value that the built-in swarms write; by default 70,000 bytes. A trial "
              "without faults must confirm a length first. If it is refused or gets no answer, they "
              "keep to 20,000, 1,000 or 16 bytes. A wrong answer or a crash in that trial is a "
-             "violation.",
+             "violation. So is a confirmed value whose reads by a built-in client get an error for "
+             "`recover_within_ms`; a timeout, a redirect or a closed connection only refuses the "
+             "length.",
              kWithClient})};
 }
 
