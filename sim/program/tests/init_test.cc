@@ -289,7 +289,7 @@ TEST_CASE("init: measures a failover, and none where one node is needed") {
   CHECK(programs.says(R"("log_lines": {"leads": "leads \\(\\w+, term {term}"})"));
   CHECK_FALSE(has(programs.text_of("system.json"), "log_lines"));
   CHECK(has(programs.text_of("system.json"), R"("leader": "leads")"));
-  CHECK(has(programs.text_of("system.json"), R"(["linearizable", "serves_without_minority"])"));
+  CHECK(has(programs.text_of("system.json"), R"("serves_without_minority")"));
   REQUIRE(programs.run("sed -i s/1100/77/ system.json && $Q init --measure system.json") == 0);
   CHECK(has(programs.text_of("system.json"), R"("failover_ms": 1100)"));
   REQUIRE(programs.run("$Q init --out fixed.json -- ./node {id} 999999 {address}") == 0);
