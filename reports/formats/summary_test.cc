@@ -122,7 +122,8 @@ void check_warning_in_all_formats(SweepResult sweep, const std::string& name) {
 TEST_CASE("summary: each warning is the same in every format, and can be allowed or denied") {
   CHECK(summarize(clean()).warnings.empty());
   for (const std::string_view name : kWarningNames) {
-    if (name == "idle_node" || name == "ignored_failure") continue;  // they leave it undecided
+    if (name == "idle_node" || name == "ignored_failure" || name == "unset_placeholder")
+      continue;  // they leave it undecided
     CAPTURE(name);
     SweepResult sweep = with_warning(*warning_named(name));
     check_warning_in_all_formats(sweep, std::string(name));
@@ -136,6 +137,7 @@ TEST_CASE("summary: missing evidence leaves a whole sweep undecided, unless it i
   const std::map<std::string, Observation> causes{
       {"idle_node", {.kind = Kind::caveat, .text = "idle", .warning = WarningName::idle_node}},
       {"ignored_failure", {.kind = Kind::caveat, .warning = WarningName::ignored_failure}},
+      {"unset_placeholder", {.kind = Kind::caveat, .warning = WarningName::unset_placeholder}},
       {"failing_action",
        {.kind = Kind::caveat,
         .text = "it fails",

@@ -84,7 +84,7 @@ CtestEntries entries_of_ctest(const Invocation& tool) {
   Arguments words = tool.words;
   words.insert(words.end() - std::ssize(without_env(tool).words) + 1, "--show-only=json-v1");
   // A listing would replace the user's last reports by empty ones.
-  for (const char* const option : {"--output-junit", "--output-log", "-O"})
+  for (const char* const option : {"-output-junit", "-output-log", "-O"})
     take_option(words, option);
   const ToolResult result = ask_tool(words);
   const std::size_t begin = ('\n' + result.output).find("\n{");

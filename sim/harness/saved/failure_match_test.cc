@@ -41,7 +41,7 @@ TEST_CASE("match: a placeholder is its present value, and any words only without
 TEST_CASE("match: the one for a signature leaves open only what varies") {
   CHECK(
       match_for({.kind = "exit code 1", .message = "no (a) in * files", .functions = {"f", "g"}}) ==
-      R"(exit code 1.*no \(a\) in .* files.*f)");
+      R"(exit code 1.*no \(a\) in \S*[*\d].* files.*f)");
 }
 
 }  // namespace quorate::sim::failure_match_test

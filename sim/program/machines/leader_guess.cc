@@ -10,6 +10,8 @@ namespace {
 
 // Longer than the gaps within one round of messages, and shorter than any usual heartbeat.
 constexpr Duration kOneRound = milliseconds(5);
+// Longer than the sync that an answer may wait for, and shorter than most heartbeats.
+constexpr Duration kSilence = milliseconds(20);
 
 }  // namespace
 
@@ -19,6 +21,7 @@ void LeaderGuess::sent(NodeId from, NodeId to, Time now) {
   const Time silent_since = std::max({own.peers[to].sent_at, theirs.sent_at, own.asked_at});
   const bool is_answer = std::exchange(theirs.owes_answer, false);
   own.peers[to].sent_at = now;
+  if (!is_answer && now < own.asked_at + kOneRound) own.peers[to].owes_answer = true;
   NodeSet round = 0, due = 0;
   for (std::uint32_t n = 1; n <= own.peers.size(); ++n) {
     const Peer& peer = own.peers[NodeId(n)];
@@ -26,7 +29,7 @@ void LeaderGuess::sent(NodeId from, NodeId to, Time now) {
     round |= bit(NodeId(n));
     if (now >= peer.beat_at + kOneRound) due |= bit(NodeId(n));
   }
-  if (due == 0 || (round == bit(to) && (is_answer || now < silent_since + kOneRound))) return;
+  if (due == 0 || (round == bit(to) && (is_answer || now < silent_since + kSilence))) return;
   for (const NodeId peer : EachOf{due & reach_(from)}) beats_.push_back({now, from, peer});
   for (const NodeId peer : EachOf{due}) own.peers[peer] = {own.peers[peer].sent_at, now, true};
   choose(now, /*is_serving=*/false);

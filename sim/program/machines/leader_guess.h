@@ -41,7 +41,7 @@ class LeaderGuess {
 
   struct Peer {
     Time sent_at = kLongAgo, beat_at = kLongAgo;
-    bool owes_answer = false;  // The peer has sent nothing since this node's last beat.
+    bool owes_answer = false;  // to this node's last beat, or to a client's request
   };
   struct Node {
     Time asked_at = kLongAgo;

@@ -57,7 +57,7 @@ TEST_CASE(
     traffic.every_50_ms(30, [&] {
       traffic.write(1, 2);
       CHECK(traffic.leader() == 2);
-      traffic.pass(20'000);
+      traffic.pass(30'000);
       traffic.round(2);
     });
   }

@@ -1,7 +1,6 @@
 #include "sim/program/system/compose_values.h"
 
 #include <algorithm>
-#include <cmath>
 #include <cstdlib>
 #include <functional>
 #include <sstream>
@@ -12,6 +11,7 @@
 #include "sim/program/system/dotenv.h"
 #include "sim/program/system/dotenv_secrets.h"
 #include "sim/program/system/placeholders.h"
+#include "sim/support/json/line_pattern.h"
 #include "sim/support/json/text_file.h"
 #include "sim/support/text/strings.h"
 
@@ -120,15 +120,18 @@ std::string tokens_of(std::string_view text) {
   return ascii_lower(tokens.ends_with(' ') ? tokens : tokens + ' ');
 }
 
-// Returns the number for which YAML takes an unquoted word, such as 1.50, 1e3 or 0755.
-std::optional<double> number_in(std::string word) {
+// Returns what Compose makes of a number or a date without quotes, such as 3.10, 0755 or
+// 2024-01-02. Empty for any other word.
+std::string as_rewritten(std::string word) {
+  static const LinePattern whole(R"(^[-+]?(0x[\da-fA-F]+|\d+)$)"), decimal(R"(^[-+]?\d+\.\d*$)"),
+      date(R"(^\d{4}-\d\d-\d\d$)");
+  if (date.is_in(word)) return word + " 00:00:00 +0000 UTC";
   std::erase(word, '_');
-  if (word.starts_with("0o")) word.erase(1, 1);
-  char* end = nullptr;
-  auto number = static_cast<double>(std::strtoll(word.c_str(), &end, 0));
-  if (*end != '\0') number = std::strtod(word.c_str(), &end);
-  return !word.empty() && *end == '\0' && std::isfinite(number) ? std::optional(number)
-                                                                : std::nullopt;
+  if (whole.is_in(word)) return std::to_string(std::strtoll(word.c_str(), nullptr, 0));
+  if (!decimal.is_in(word)) return {};
+  word.erase(word.find_last_not_of('0') + 1);
+  if (word.ends_with('.')) word.pop_back();
+  return word;
 }
 
 class ValueTaker {
@@ -145,7 +148,8 @@ class ValueTaker {
       public_tokens_ += tokens_of(text);
       std::istringstream words(text);
       for (std::string word; words >> word;)
-        if (const auto number = number_in(word)) public_numbers_.insert(*number);
+        if (const std::string other = as_rewritten(word); !other.empty())
+          public_tokens_ += tokens_of(other);
     }
   }
 
@@ -187,13 +191,8 @@ class ValueTaker {
   OutsideValues made;
 
  private:
-  // Compose rewrites a number or a date that has no quotes.
-  bool is_in_public_file(std::string_view text) const {
-    constexpr std::string_view kMidnight = " 00:00:00 +0000 UTC";
-    if (text.ends_with(kMidnight)) text.remove_suffix(kMidnight.size());
-    const std::optional<double> number = number_in(std::string(text));
-    return !project_.public_files || public_tokens_.contains(tokens_of(text)) ||
-           (number && public_numbers_.contains(*number));
+  bool is_in_public_file(const std::string& text) const {
+    return !project_.public_files || public_tokens_.contains(tokens_of(text));
   }
   static bool is_option(const std::string& word) {
     return word.starts_with("--") &&
@@ -323,7 +322,6 @@ class ValueTaker {
   const Dotenv dotenv_;
   const VariableLookup lookup_;
   std::string public_tokens_;
-  std::set<double> public_numbers_;
   TextsByName meanings_;  // by the name of a secret
   std::string name_;      // for a copy of the present value
 };

@@ -318,7 +318,8 @@ constexpr const char* kSlowWriter = R"(
       int down = 0;
       for (int id = 1; id <= atoi(argv[4]); ++id) {
         const int peer = socket(AF_INET, SOCK_STREAM, 0);
-        down -= connect(peer, &(struct sockaddr_in){AF_INET, htons(6379), {htonl(0x7f000100 + id)}}, 16);
+        down -= connect(
+            peer, &(struct sockaddr_in){AF_INET, htons(6379), {htonl(0x7f000100 + id)}}, 16);
         close(peer);
       }
       usleep(1000 * atoi(argv[down ? 2 : 1]));
