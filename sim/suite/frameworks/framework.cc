@@ -54,7 +54,8 @@ std::string text_of_script(const Launch& launch, const std::string& word) {
 const Framework* framework_of(const Launch& launch, std::string_view contents) {
   const std::optional<KnownFramework> named = framework_in_command(
       launch.words, [&launch](const std::string& word) { return text_of_script(launch, word); });
-  switch (named ? *named : framework_in_program(contents)) {
+  // A compiled test may be called `node`, too.
+  switch (named && *named != KnownFramework::none ? *named : framework_in_program(contents)) {
     case KnownFramework::pytest: return pytest_for(launch.words);
     case KnownFramework::unittest: return unittest_tests();
     case KnownFramework::node: return node_tests();
