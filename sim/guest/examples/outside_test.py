@@ -253,9 +253,11 @@ class Team(Outside):
 
     @unittest.skipIf(subprocess.call(["pkg-config", "libdw"]), "libdw is not installed")
     def test_an_assertion_of_a_library(self):
-        self.week(*(("std::vector<int>()[0] = 1",
+        # With one type, the optimiser would merge the two calls that abort.
+        self.week(*((f"std::vector<{element}>()[0] = 1",
                      f"src/shop.cc: Assertion '__n < .*, in {owner}::load, called by Shop::.*")
-                    for owner in ("Orders", "Refunds")), flags="-D_GLIBCXX_ASSERTIONS")
+                    for owner, element in [("Orders", "int"), ("Refunds", "long")]),
+                  flags="-D_GLIBCXX_ASSERTIONS")
 
     def test_a_wait_in_the_real_world_has_its_stack(self):
         wait = "{ static std::mutex once; once.lock(), once.lock(); }"

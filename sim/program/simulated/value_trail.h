@@ -72,7 +72,7 @@ class ValueTrail {
     Held held = Held::no;
     std::uint64_t offset = 0, size = 0;  // the value's offset, and the file's size
     std::string path;                    // the last under which it had the value
-    std::size_t step = 0;  // the step that has led to this state
+    std::size_t step = 0;                // the step that has led to this state
     // A power loss has undone its rename, and the program has not used it since.
     bool is_leftover = false;
 
