@@ -229,7 +229,8 @@ TEST_CASE_FIXTURE(Team, "team: a value is hidden in a message, and the failure s
   CHECK_FALSE(mentions("postgres"));
   CHECK(run("grep -r postgres kept o.sarif") == 1);
   mark_known();
-  CHECK(sweep_day("PGUSER=") == "");
+  CHECK(run("PGUSER= $Q test --jobs 1 --seeds 12 --failures kept -- ./node") == 4);
+  CHECK(says("warning[unset_placeholder]"));
   CHECK(sweep_day("PGUSER=postgres") == "");
   CHECK(run("grep -r postgres kept") == 1);
   must("rm -r kept");
