@@ -122,7 +122,8 @@ void check_warning_in_all_formats(SweepResult sweep, const std::string& name) {
 TEST_CASE("summary: each warning is the same in every format, and can be allowed or denied") {
   CHECK(summarize(clean()).warnings.empty());
   for (const std::string_view name : kWarningNames) {
-    if (name == "idle_node" || name == "ignored_failure" || name == "unset_placeholder")
+    if (name == "idle_node" || name == "ignored_failure" || name == "stuck_node" ||
+        name == "unset_placeholder")
       continue;  // they leave it undecided
     CAPTURE(name);
     SweepResult sweep = with_warning(*warning_named(name));
@@ -138,6 +139,7 @@ TEST_CASE("summary: missing evidence leaves a whole sweep undecided, unless it i
       {"idle_node", {.kind = Kind::caveat, .text = "idle", .warning = WarningName::idle_node}},
       {"ignored_failure", {.kind = Kind::caveat, .warning = WarningName::ignored_failure}},
       {"unset_placeholder", {.kind = Kind::caveat, .warning = WarningName::unset_placeholder}},
+      {"stuck_node", {.kind = Kind::caveat, .text = "stuck", .warning = WarningName::stuck_node}},
       {"failing_action",
        {.kind = Kind::caveat,
         .text = "it fails",

@@ -49,6 +49,7 @@ std::string missing_evidence_text(const SweepResult& sweep) {
     if (!warning.leaves_undecided || warning.is_allowed) continue;
     using enum WarningName;
     add_once(clauses, std::string(warning.name == idle_node           ? "a node takes no part"
+                                  : warning.name == stuck_node        ? "a node may be stuck"
                                   : warning.name == failing_action    ? "an action never succeeds"
                                   : warning.name == ignored_failure   ? "a script ignores a failure"
                                   : warning.name == unmatched_pattern ? "a pattern never matches"

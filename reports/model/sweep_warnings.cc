@@ -31,6 +31,10 @@ Warning raised_warning(const Observation& caveat, const SweepResult& sweep) {
     warning.leaves_undecided = true;
     warning.advice = caveat.reason;
   }
+  if (caveat.warning == WarningName::stuck_node) {
+    warning.leaves_undecided = true;
+    warning.advice = R"(For shards, add "allow": "stuck_node" to the system file.)";
+  }
   if (caveat.warning != WarningName::failing_action) return warning;
   warning.advice = "If that answer is legitimate, declare it in `refusals`.";
   warning.leaves_undecided =

@@ -39,6 +39,10 @@ bool draws_large_values(const Scenario& scenario) {
          });
 }
 
+bool needs_facts_on_nodes(const Scenario& scenario) {
+  return extras_of(scenario).checks_each_node && scenario.file != kServingTrial;
+}
+
 std::string in_ms_or_s(std::int64_t ms) {
   return ms < 10'000 ? reports::grouped(ms) + " ms" : reports::grouped(ms / 1000) + " s";
 }
@@ -83,6 +87,8 @@ void ProgramKind::load(System system, ProgramOptions options) {
   checks_.insert(checks_.end(), {kEventuallyUp, kAssertionsHold});
   if (std::optional<Swarm> longer = long_calm(system_, scenarios_.front()))
     scenarios_.push_back(std::move(*longer));
+  if (std::optional<Swarm> trial = serving_trial(system_, scenarios_.front()))
+    scenarios_.push_back(std::move(*trial));
   plan_drills();
 }
 
@@ -150,6 +156,9 @@ Prepared ProgramKind::prepare(const std::vector<Scenario>& scenarios) const {
   Prepared prepared{.drills = drills_, .allowed_warnings = system_.allowed_warnings};
   for (const Scenario& scenario : with_each_choice(without_faults))
     make_trial_run(*this, system_, scenario, prepared);
+  if (std::ranges::any_of(scenarios, needs_facts_on_nodes))
+    if (const auto seed = find_serving_nodes().failing_seed; seed && !prepared.failed_trial)
+      prepared.failed_trial = {kServingTrial, *seed};
   for (const Role& role : system_.roles)
     if (system_.roles.size() > 1 &&
         !system_.role_settings.at(role.name).drills.contains(DrillKind::cut_off))
@@ -276,6 +285,20 @@ const std::vector<std::uint64_t>& ProgramKind::find_harmless_signs() const try {
   return harmless_signs_.emplace();  // the next run says why
 }
 
+const ServingTrials& ProgramKind::find_serving_nodes() const {
+  if (serving_trials_) return *serving_trials_;
+  const auto swarm = std::ranges::find(scenarios_, kServingTrial, &Swarm::name);
+  if (swarm == scenarios_.end()) return serving_trials_.emplace();
+  const PreflightCache entry = cache("serving nodes");
+  if (const std::optional<std::string> stored = entry.load())
+    return serving_trials_.emplace(unpacked<ServingTrials>(*stored));
+  Scenario trial = read_scenario(format(), swarm->text, swarm->name);
+  fit(trial);
+  serving_trials_ = make_serving_trials(*this, system_, trial);
+  if (serving_trials_->have_verdicts) entry.store(packed(*serving_trials_));
+  return *serving_trials_;
+}
+
 void ProgramKind::fit(Scenario& scenario) const {
   scenario.offers.harmless_signs = find_harmless_signs();
   if (system_.recover_within_ms > 0) scenario.recover_within_ms = system_.recover_within_ms;
@@ -288,8 +311,9 @@ void ProgramKind::fit(Scenario& scenario) const {
     if (const std::optional<ValueSizes::Failure>& failure = find_value_sizes().failure)
       set_trial_values(system_, failure->bytes, scenario);
   if (draws_large_values(scenario)) scenario.offers.most_value_bytes = find_value_sizes().longest;
-  if (extras_of(scenario).checks_each_node && system_.has_client() &&
-      system_.has_log_lines(LogKind::applied))
+  if (!needs_facts_on_nodes(scenario)) return;
+  scenario.offers.serving_nodes = find_serving_nodes().by_cluster;
+  if (system_.has_client() && system_.has_log_lines(LogKind::applied))
     scenario.offers.applying_nodes = find_applying_nodes();
 }
 

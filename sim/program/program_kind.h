@@ -9,6 +9,7 @@
 #include "sim/harness/run/node_kind.h"
 #include "sim/harness/run/prepared.h"
 #include "sim/program/preflight/preflight_cache.h"
+#include "sim/program/preflight/serving_trial.h"
 #include "sim/program/preflight/value_sizes.h"
 #include "sim/program/system/system.h"
 #include "sim/swarms/swarms.h"
@@ -47,7 +48,8 @@ class ProgramKind final : public NodeKind {
   // Adapts `scenario` to the system. Limits the values of a built-in swarm, or of a copy of one, to
   // the size that the programs support. If a long value has crashed them, `calm` gets values of
   // that size. The system's `recover_within_ms` replaces the scenario's. A scenario whose faults
-  // aim at call sites gets the list of sites.
+  // aim at call sites gets the list of sites, and one with `checks_each_node` gets what the trials
+  // have shown about each node.
   void fit(Scenario& scenario) const override;
 
   reports::ShellCommand arguments() const override { return options_.arguments; }
@@ -77,6 +79,7 @@ class ProgramKind final : public NodeKind {
   std::string remedy_for(const Scenario& scenario, const Violated& violated) const;
   NodeSet find_applying_nodes() const;
   const std::vector<std::uint64_t>& find_harmless_signs() const;
+  const ServingTrials& find_serving_nodes() const;
   const std::vector<Site>& find_sites() const;
   PreflightCache cache(const std::string& question) const;
   PreflightCache cache_of_sites() const;
@@ -97,6 +100,7 @@ class ProgramKind final : public NodeKind {
   std::vector<PlannedDrill> drills_;
   mutable std::optional<NodeSet> applying_nodes_;
   mutable std::optional<std::vector<std::uint64_t>> harmless_signs_;
+  mutable std::optional<ServingTrials> serving_trials_;
   mutable std::optional<ValueSizes> value_sizes_;  // set by find_value_sizes()
   mutable std::optional<std::vector<Site>> sites_;
   mutable std::shared_ptr<const std::vector<Tour>> tours_;

@@ -66,6 +66,7 @@ void BlackBoxChecker::begin(const World& world, const Topology& topology, std::u
   read_backs_.reset();
   read_finally({});
   write_finally({});
+  survey_nodes({});
   counter_.reset();
   lines_.assign(clients, {});
   requests_.clear();
@@ -95,6 +96,11 @@ void BlackBoxChecker::write_finally(FinalWritesSettings settings) {
   final_writes_.attach(FinalReads::kEveryNode, evidence_, verdict_);
 }
 
+void BlackBoxChecker::survey_nodes(const NodeSurveySettings& settings) {
+  survey_ = NodeSurvey(settings);
+  survey_.attach(FinalReads::kEveryNode, evidence_, verdict_);
+}
+
 void BlackBoxChecker::check_each_kind(const std::vector<WriteKind>& others) {
   list_->EventuallyServes::tell_apart(others);
   counter_->tell_apart(others);
@@ -108,9 +114,12 @@ void BlackBoxChecker::on_settling(const event::Settling& settling) {
   may_compare_states_ = settling.may_write;
   if (read_backs_) read_backs_->on(settling);
   if (settling.next != event::Settling::Next::end) return;
+  list_->EventuallyServes::spare_keys(final_reads_.forbid_overwrites(settling));
   if (!final_reads_.are_under_way(settling)) tell(settling);
-  if (!final_writes_.are_under_way(settling)) final_reads_.on(settling);
-  if (!final_reads_.have_given_up()) final_writes_.on(settling);
+  if (!final_writes_.are_under_way(settling) && !survey_.is_under_way()) final_reads_.on(settling);
+  if (final_reads_.have_given_up()) return;
+  final_writes_.on(settling);
+  survey_.on(settling);
 }
 
 void BlackBoxChecker::on_end(NodeSet gone) { tell(event::RunEnded{gone}); }
@@ -207,6 +216,7 @@ void BlackBoxChecker::ended(const Request& request, const Answer& given) {
   tell(event::RequestEnded{request, answer});
   final_reads_.on(event::RequestEnded{request, answer});
   final_writes_.on(event::RequestEnded{request, answer});
+  survey_.on(event::RequestEnded{request, answer});
   if (counter_) counter_->on({request, answer});
   if (answer.outcome == Outcome::ok && request.number >= judges_at_) judge_so_far(request.number);
 }
@@ -224,6 +234,7 @@ void BlackBoxChecker::add_coverage(Coverage& to) const {
   if (counter_) counter_->add_to(to.evidence, /*is_decided=*/verdict_.not_judged.empty());
   final_reads_.add_to(to.evidence);
   final_writes_.add_to(to.observations);
+  to.serving_nodes = survey_.result();
   const auto has_state = [this](NodeId node) {
     return evidence_.world->is_up(node) && !evidence_.state(node).empty();
   };

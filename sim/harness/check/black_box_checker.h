@@ -12,6 +12,7 @@
 #include "sim/harness/check/coverage.h"
 #include "sim/harness/check/final_reads.h"
 #include "sim/harness/check/final_writes.h"
+#include "sim/harness/check/node_survey.h"
 #include "sim/harness/check/promise_counter.h"
 #include "sim/harness/check/read_backs.h"
 #include "sim/harness/check/write_kinds.h"
@@ -42,6 +43,8 @@ class BlackBoxChecker final : public Checker {
   const WriteGate* write_gate() const { return read_backs_ ? &*read_backs_ : nullptr; }
   void read_finally(const FinalReadsSettings& settings);
   void write_finally(FinalWritesSettings settings);
+  // Requires that the run has no faults.
+  void survey_nodes(const NodeSurveySettings& settings);
   // Makes add_coverage() report evidence for the `named` promises, and for those of the workload.
   void count_evidence(workload::Promises named) { counter_.emplace(evidence_, std::move(named)); }
   // Requires each kind of write in `others` to succeed again after the faults. Evidence is counted
@@ -93,6 +96,7 @@ class BlackBoxChecker final : public Checker {
   std::optional<ReadBacks> read_backs_;
   FinalReads final_reads_;
   FinalWrites final_writes_;
+  NodeSurvey survey_;
   std::optional<PromiseCounter> counter_;
   std::vector<Line> lines_;  // by client
   std::map<std::string, Coverage::Requests> requests_;

@@ -11,6 +11,7 @@
 #include "reports/model/observation.h"
 #include "reports/model/promise_evidence.h"
 #include "reports/model/run_together.h"
+#include "sim/harness/spec/serving_nodes.h"
 #include "sim/harness/spec/site.h"
 #include "sim/harness/world/program_cost.h"
 
@@ -56,6 +57,7 @@ struct Coverage {
       0;  // the programs that applied a new entry after the first confirmed write
   // Digests of the signs of refusal in programs' answers to writes whose values were then read.
   std::vector<std::uint64_t> harmless_signs;
+  std::optional<ServingNodes> serving_nodes;  // the result of a NodeSurvey
   // For a run of a whole test suite: each of its NodeKind::together_of() tests, or none of them.
   std::vector<reports::RunTogether> tests;
 };

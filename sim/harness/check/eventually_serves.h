@@ -4,6 +4,9 @@
 // first, since a write may repair what blocks reads, or hide a lost value. Each kind of write
 // passed to tell_apart() is measured separately if it ever succeeded in the run, and is tried last.
 //
+// While the final reads have yet to look at the workload's keys, the write goes to a spare key. The
+// writes of the workload's keys are then tried after those reads.
+//
 // Only a request that is tried after the deadline shows that the cluster has missed it. An earlier
 // one may have been lost just before the cluster recovered.
 //
@@ -41,6 +44,9 @@ class EventuallyServes : public Check {
     have_skipped_node_ = std::move(have_skipped_node);
   }
 
+  // Says whether the next Settling must leave the workload's keys as they are.
+  void spare_keys(bool spares) { spares_keys_ = spares; }
+
   void on(const event::RequestBegan& began) {
     if (Service* const service = service_of(began.request)) ++service->open;
   }
@@ -58,7 +64,8 @@ class EventuallyServes : public Check {
     service->has_last_failed = !ended.answer.may_have_served();
     if (!service->has_last_failed) {
       service->outage = {};
-      service->served_at = std::max(service->served_at, ended.request.began_at);
+      Time& served_at = ended.request.is_probe ? probed_at_ : service->served_at;
+      served_at = std::max(served_at, ended.request.began_at);
     } else if (ended.request.began_at >= service->outage.overdue_at) {
       report(*service);
     }
@@ -69,7 +76,7 @@ class EventuallyServes : public Check {
       settling.next = event::Settling::Next::read;
     else if (const Service* const due = settling.may_write ? next_write(settling) : nullptr) {
       settling.next = event::Settling::Next::write;
-      settling.wish = due->wish;
+      settling.wish = spares_keys_ ? workload::Wish::probe : due->wish;
     }
   }
 
@@ -108,16 +115,19 @@ class EventuallyServes : public Check {
 
   // Returns a kind of write that has not recovered yet, or null.
   const Service* next_write(const event::Settling& settling) const {
-    if (!writes_.works_since(settling.faults_over_at)) return &writes_;
+    const bool has_probed = !writes_.has_last_failed && probed_at_ >= settling.faults_over_at;
+    if (!writes_.works_since(settling.faults_over_at) && !(spares_keys_ && has_probed))
+      return &writes_;
+    if (spares_keys_) return nullptr;
     for (const Service& other : others_)
       if (is_required(other) && !other.works_since(settling.faults_over_at)) return &other;
     return nullptr;
   }
 
-  // Returns the request's Service, with its outage brought up to date. Returns null for a test
-  // write (Request::is_probe) or a read pinned to one node, since that node need not serve them.
+  // Returns the request's Service, with its outage brought up to date. Returns null for a probe or
+  // a read that is pinned to one node, since that node need not serve them.
   Service* service_of(const Request& request) {
-    if (request.is_probe || (!request.is_write() && !request.pinned.is_none())) return nullptr;
+    if (!request.pinned.is_none() && (request.is_probe || !request.is_write())) return nullptr;
     const auto other = std::ranges::find(others_, request.op, &Service::op);
     Service& service = other != others_.end() ? *other : request.is_write() ? writes_ : reads_;
     count_time(service);
@@ -198,6 +208,8 @@ class EventuallyServes : public Check {
   Service writes_{"write"};
   Service reads_{"read", OperationKind::get};
   std::vector<Service> others_;
+  bool spares_keys_ = false;
+  Time probed_at_{-1};  // when the newest successful write of a spare key began
   std::function<bool(bool, Time)> have_skipped_node_;
 };
 

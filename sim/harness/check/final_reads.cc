@@ -127,6 +127,7 @@ void FinalReads::begin_task() {
     comparisons_ += nodes_.size() > 1 ? 1 : 0;
   }
   if (tasks_.empty() && disagreement_) report_late_agreement();
+  if (tasks_.empty()) completed_after_ = faults_over_at_;
   if (tasks_.empty()) return;
   next_.read = tasks_.back().read;
   if (tasks_.back().is_of_each_node) node_ = 0;
@@ -148,7 +149,7 @@ void FinalReads::on(const event::RequestEnded& ended) {
   if (const Request& write = ended.request;
       settings_.replicas_agree && write.is_write() && !write.key.empty())
     writes_[{write.key, write.value}] = write.number;
-  if (ended.request.is_probe)
+  if (ended.request.is_probe && !ended.request.pinned.is_none())
     probed_keys_.insert(ended.request.key);
   else if (!ended.request.is_final)
     faults_over_at_ = Time::never();

@@ -6,6 +6,9 @@
 // them. After the final writes (final_writes.h), only the keys that they wrote are read again. This
 // exposes a replica that caught up once and then stopped following.
 //
+// A write hides whatever was wrong with the old value of its key. So after faults, EventuallyServes
+// overwrites no key before the reads have been completed once.
+//
 // An `add` or `remove` that seems to have failed may have taken effect, so nothing tells for
 // certain which nodes are members. Where any node's answer will do, every node that is up is
 // therefore asked, the known members first. The others rightly lack writes, so their outdated
@@ -41,7 +44,8 @@ struct FinalReadsSettings {
   Duration failover = {};
   bool waits_for_writes = false;  // otherwise each node gets only a few tries
   bool has_overtime = false;
-  bool samples_each_node = false;  // each node gets each read, until it refuses one
+  bool samples_each_node = false;   // each node gets each read, until it refuses one
+  bool precede_overwrites = false;  // for a workload whose writes replace each other
 };
 
 class FinalReads : public Check {
@@ -65,6 +69,11 @@ class FinalReads : public Check {
   // While this is true, no other check may ask for a request.
   bool are_under_way(const event::Settling& settling) const {
     return !tasks_.empty() && settling.faults_over_at == faults_over_at_;
+  }
+  // While this is true, no check may write a key that the workload has written.
+  bool forbid_overwrites(const event::Settling& settling) const {
+    return settings_.are_wanted && settings_.precede_overwrites && settling.had_faults &&
+           completed_after_ != settling.faults_over_at;
   }
   // Returns true if a write is missing or no node answers. Another request would hide that.
   bool have_given_up() const { return has_given_up_; }
@@ -111,6 +120,7 @@ class FinalReads : public Check {
   FinalReadsSettings settings_;
   // The end of the faults for which the reads were planned; never() if they must be planned again.
   Time faults_over_at_ = Time::never();
+  Time completed_after_ = Time::never();  // the end of the faults after which all was read
   Duration within_;
   Time began_at_;
   bool had_faults_ = false;

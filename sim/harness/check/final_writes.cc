@@ -5,6 +5,7 @@
 
 #include "reports/model/warning.h"
 #include "sim/harness/check/final_reads.h"
+#include "sim/harness/check/node_survey.h"
 
 namespace quorate::sim {
 
@@ -17,7 +18,7 @@ void FinalWrites::on(const event::Settling& settling) {
   settling.wish = workload::Wish::probe;
   settling.node = next_;
   settling.not_before = round_at_;
-  settling.key = key_;
+  settling.key = key_for(awaited_ == 0 || contains(awaited_, next_) ? next_ : suspect());
 }
 
 void FinalWrites::plan(const event::Settling& settling) {
@@ -26,50 +27,54 @@ void FinalWrites::plan(const event::Settling& settling) {
   within_ = settling.within;
   nodes_ = settings_.healthy_nodes() & ~(settling.gone | settling.excused | settling.leaving);
   awaited_ = 0;
-  for (const NodeId node : EachOf{nodes_ & writes_.nodes})
-    if (settings_.every_node_serves || writes_.last_at[node] < faults_over_at_)
+  for (const NodeId node : EachOf{nodes_ & nodes_that_must_serve()})
+    if (settings_.every_node_serves || !contains(have_written_, node) ||
+        written_at_[node] < faults_over_at_)
       awaited_ |= bit(node);
-  outvoted_ = awaited_;
-  key_.clear();
   begin_round(now());
+}
+
+NodeSet FinalWrites::nodes_that_must_serve() const {
+  const ServingNodes& serving = settings_.serving;
+  const bool do_all_serve = serving.nodes != 0 && serving.take_any_key == serving.asked;
+  return serving.take_any_key | (have_written_ & (do_all_serve ? kAllNodes : serving.nodes));
+}
+
+// A new member must serve only if all others take any key, and is then taken to be like them.
+NodeSet FinalWrites::twins() const {
+  const ServingNodes& serving = settings_.serving;
+  return serving.have_twin == serving.asked ? kAllNodes : serving.have_twin;
+}
+
+// Requires that a node is awaited. A violation comes before a warning.
+NodeId FinalWrites::suspect() const {
+  return first_of((awaited_ & twins()) != 0 ? awaited_ & twins() : awaited_);
+}
+
+// Empty: the workload chooses.
+std::string_view FinalWrites::key_for(NodeId node) const {
+  const bool needs_own = settings_.has_registers && !settings_.every_node_serves &&
+                         !contains(settings_.serving.take_any_key, node);
+  return needs_own ? own_keys_[node] : std::string_view();
 }
 
 void FinalWrites::on(const event::RequestEnded& ended) {
   const auto& [request, answer] = ended;
   if (!settings_.healthy_nodes || !request.is_write()) return;
-  const bool is_confirmed = answer.outcome == Outcome::ok;
-  const bool is_direct = answer.by.is_none() || answer.by == request.node;
-  if (is_confirmed && is_direct) note_write(request);
-  if (!request.is_probe) return;
+  if (is_confirmed_directly(ended)) {
+    have_written_ |= bit(request.node);
+    written_at_[request.node] = request.began_at;
+    own_keys_[request.node] = request.key;
+  }
+  if (!request.is_probe || request.pinned.is_none() || next_.is_none()) return;
   asked_ |= bit(request.pinned);
   probes_[request.pinned] = request.number;
   // A redirect serves the client just as well.
   if (answer.may_have_served()) awaited_ &= ~bit(request.pinned);
-  if (is_confirmed && is_direct) confirmed_ |= bit(request.pinned);
+  if (is_confirmed_directly(ended)) confirmed_ |= bit(request.pinned);
   if (answer.outcome == Outcome::error) refused_ |= bit(request.pinned);
   next_ = next_in_round();
   if (next_.is_none()) end_round();
-}
-
-void FinalWrites::note_write(const Request& request) {
-  took_turns_ |= add_turn(request, writes_);
-  if (!probes_own_keys()) return;
-  own_keys_[request.node] = request.key;
-  if (now() < evidence().faults_from)
-    took_turns_at_one_key_ |= add_turn(request, writes_by_key_[request.key]);
-}
-
-NodeSet FinalWrites::add_turn(const Request& request, Writes& to) const {
-  const NodeId node = request.node;
-  NodeSet in_turn = 0;
-  if (contains(to.nodes, node) &&
-      now() < std::min(to.last_at[node] + settings_.failover, evidence().faults_from))
-    for (const NodeId other : EachOf{to.nodes})
-      if (to.last_at[node] < to.last_at[other] && to.last_at[other] < request.began_at)
-        in_turn |= bit(node) | bit(other);
-  to.nodes |= bit(node);
-  to.last_at[node] = request.began_at;
-  return in_turn;
 }
 
 void FinalWrites::begin_round(Time at) {
@@ -78,34 +83,36 @@ void FinalWrites::begin_round(Time at) {
   next_ = next_in_round();
 }
 
-// First the awaited nodes. If one of them refuses, the others show whether followers take writes.
+// First the awaited nodes. If one of them refuses, the others show whether the cluster takes the
+// write, and in the end whether a rival does.
 NodeId FinalWrites::next_in_round() const {
   if (const NodeSet rest = awaited_ & ~asked_; rest != 0) return first_of(rest);
   const NodeSet others = nodes_ & ~asked_;
-  const std::uint32_t wanted = awaited_ != 0 ? 2 : settings_.every_node_serves ? 1 : 0;
-  return count_of(confirmed_) < wanted && others != 0 ? first_of(others) : NodeId();
+  if (awaited_ != 0 && is_last_round())
+    if (const NodeSet rivals = others & settings_.serving.rivals_of(suspect()); rivals != 0)
+      return first_of(rivals);
+  const bool needs_write = confirmed_ == 0 && (awaited_ != 0 || settings_.every_node_serves);
+  return needs_write && others != 0 ? first_of(others) : NodeId();
 }
 
 void FinalWrites::end_round() {
   awaited_ &= settings_.healthy_nodes();
-  if (count_of(confirmed_) < 2) awaited_ &= took_turns_;
   if (awaited_ == 0) return;
-  const NodeId suspect = first_of(awaited_);
-  const bool has_refused_own_key = std::exchange(key_, own_keys_[suspect]) == own_keys_[suspect];
-  if (has_refused_own_key && count_of(confirmed_) < 2) outvoted_ &= ~bit(suspect);
-  const Time limit = began_at_ + within_;
-  if (round_at_ < limit || !has_refused_own_key)
-    return begin_round(std::min(now() + std::max(settings_.failover, now() - began_at_), limit));
+  if (!is_last_round())
+    return begin_round(
+        std::min(now() + std::max(settings_.failover, now() - began_at_), began_at_ + within_));
   // The last round may have set off a fault that was waiting for an event.
-  if (now() >= evidence().must_succeed_from) report(suspect);
+  if (now() >= evidence().must_succeed_from) report(suspect());
 }
 
+// A definite refusal, as a shard would give, counts only if the keys can't have moved unseen: to a
+// rival that is not asked, or to a new member.
 bool FinalWrites::cannot_be_shard(NodeId node) const {
-  const auto is_shared_by_all = [this](const auto& key) {
-    return (nodes_ & ~key.second.nodes) == 0;
-  };
-  return probes_own_keys() && contains(outvoted_ | took_turns_at_one_key_, node) &&
-         (!contains(refused_, node) || std::ranges::any_of(writes_by_key_, is_shared_by_all));
+  const ServingNodes& serving = settings_.serving;
+  const NodeSet rivals = serving.rivals_of(node);
+  const bool may_move_unseen = (rivals & ~nodes_) != 0 || (nodes_ & ~serving.asked) != 0;
+  return contains(twins(), node) && (confirmed_ & rivals) == 0 &&
+         !(contains(refused_, node) && may_move_unseen);
 }
 
 void FinalWrites::report(NodeId node) {
@@ -113,14 +120,17 @@ void FinalWrites::report(NodeId node) {
   has_stuck_node_ = !is_certain;
   if (!is_certain) return;
   const std::string others = confirmed_ == 0 ? "" : format(", while {} does", first_of(confirmed_));
-  verdict().violate({.check = FinalReads::kEveryNode.name,
-                     .clause = FinalReads::kEveryNode.clause,
-                     .sentence = format("{} used to take writes, but takes none for {} ms {}{}",
-                                        node, within_.us() / 1000, kAfterFaults, others),
-                     .at = now(),
-                     .requests = {probes_[node]},
-                     .anomaly = "a node takes no more writes",
-                     .nodes = bit(node)});
+  verdict().violate(
+      {.check = FinalReads::kEveryNode.name,
+       .clause = FinalReads::kEveryNode.clause,
+       .sentence = format("{} {}, but takes none for {} ms {}{}", node,
+                          contains(have_written_, node) ? "used to take writes"
+                                                        : "takes writes in a run without faults",
+                          within_.us() / 1000, kAfterFaults, others),
+       .at = now(),
+       .requests = {probes_[node]},
+       .anomaly = "a node takes no more writes",
+       .nodes = bit(node)});
 }
 
 void FinalWrites::add_to(reports::Observations& to) const {

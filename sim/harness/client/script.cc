@@ -65,7 +65,7 @@ void Script::take(const Choice& choice, Request& request) {
                         ? Wish::read
                         : std::exchange(next_wish_, Wish::any);
   request.is_probe = wish == Wish::probe;
-  if (request.is_probe) request.key = probed_key_;
+  if (request.is_probe) request.key = std::exchange(probed_key_, {});
   settings_->workload->ask(choice, drawn_++, wish, request);
   if (request.is_write() || counts_reads_) --left_;
   if (settings_->period > Duration() && left_ > 0 && left_ < share_)

@@ -107,7 +107,7 @@ void members(Packing& each, Coverage& of) {
   each.all_of(of, of.probe_counts, of.reached, of.requests, of.observations, of.evidence,
               of.settings, of.not_looked_at, of.excused_errors, of.build_ids, of.costs, of.work,
               of.skip_reason, of.repeats_imports, of.drill, of.sites, of.applying_nodes,
-              of.harmless_signs, of.tests);
+              of.harmless_signs, of.serving_nodes, of.tests);
 }
 void members(Packing& each, RunEvent& of) {
   each.all_of(of, of.type, of.at, of.party, of.peer, of.text, of.caption, of.is_damaged,

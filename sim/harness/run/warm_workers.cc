@@ -28,8 +28,9 @@ namespace quorate::sim {
 struct WarmOrder {
   std::string file;
   std::string scenario;               // as JSON
-  std::int64_t most_value_bytes = 0;  // these five are from NodeKind::fit(), and have no key
+  std::int64_t most_value_bytes = 0;  // these six are from NodeKind::fit(), and have no key
   NodeSet applying_nodes = 0;
+  std::map<std::string, ServingNodes> serving_nodes;
   std::vector<Site> sites;
   std::vector<Tour> tours;
   std::vector<std::uint64_t> harmless_signs;
@@ -38,8 +39,8 @@ struct WarmOrder {
 };
 
 void members(Packing& each, WarmOrder& of) {
-  each.all_of(of, of.file, of.scenario, of.most_value_bytes, of.applying_nodes, of.sites, of.tours,
-              of.harmless_signs, of.seed, of.options);
+  each.all_of(of, of.file, of.scenario, of.most_value_bytes, of.applying_nodes, of.serving_nodes,
+              of.sites, of.tours, of.harmless_signs, of.seed, of.options);
 }
 
 namespace {
@@ -52,6 +53,7 @@ std::string faithful_text(const ScenarioFormat& format, const Scenario& scenario
   Scenario read = read_scenario(format, text, scenario.file);
   read.offers.most_value_bytes = scenario.offers.most_value_bytes;
   read.offers.applying_nodes = scenario.offers.applying_nodes;
+  read.offers.serving_nodes = scenario.offers.serving_nodes;
   read.offers.sites = scenario.offers.sites;
   read.offers.tours = scenario.offers.tours;
   read.offers.harmless_signs = scenario.offers.harmless_signs;
@@ -88,6 +90,7 @@ void serve(Worker& self, int socket, const NodeKind& kind, const std::atomic<boo
     if (is_new) entry->second = read_scenario(kind.format(), order.scenario, order.file);
     entry->second.offers.most_value_bytes = order.most_value_bytes;
     entry->second.offers.applying_nodes = order.applying_nodes;
+    entry->second.offers.serving_nodes = std::move(order.serving_nodes);
     entry->second.offers.sites = std::move(order.sites);
     entry->second.offers.harmless_signs = std::move(order.harmless_signs);
     // A paused run points into the tours, which are the same in every order.
@@ -213,7 +216,8 @@ std::shared_ptr<WarmWorkers::Task> WarmWorkers::task_for(const RunOrder& order) 
     known = texts_.emplace(known, order.scenario, faithful_text(kind_.format(), order.scenario));
   return std::make_shared<Task>(
       Task{{order.scenario.file, known->second, order.scenario.offers.most_value_bytes,
-            order.scenario.offers.applying_nodes, order.scenario.offers.sites,
+            order.scenario.offers.applying_nodes, order.scenario.offers.serving_nodes,
+            order.scenario.offers.sites,
             order.scenario.offers.tours ? *order.scenario.offers.tours : std::vector<Tour>(),
             order.scenario.offers.harmless_signs, order.seed, order.options}});
 } catch (const ScenarioError& error) {  // a search has left the limits of a key

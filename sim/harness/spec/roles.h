@@ -10,6 +10,7 @@
 
 #include "sim/harness/spec/fault_kinds.h"
 #include "sim/harness/spec/node_set.h"
+#include "sim/harness/spec/serving_nodes.h"
 #include "sim/harness/spec/site.h"
 
 namespace quorate::sim {
@@ -32,8 +33,10 @@ struct Offers {
       true;  // with `has_files`: a restart after a failed sync need not be a reboot
   // The next five fields are set by NodeKind::fit(), in Scenario::offers but not in a Role.
   std::int64_t most_value_bytes = INT64_MAX;
-  NodeSet applying_nodes = 0;    // those that report new entries in a run without faults
-  std::vector<Site> sites = {};  // sorted by name
+  NodeSet applying_nodes = 0;  // those that report new entries in a run without faults
+  // By a name that the kind gives to the size and the settings of a cluster.
+  std::map<std::string, ServingNodes> serving_nodes = {};
+  std::vector<Site> sites = {};                         // sorted by name
   std::shared_ptr<const std::vector<Tour>> tours = {};  // the runs that discovered `sites`
   std::vector<std::uint64_t> harmless_signs = {};       // see Coverage::harmless_signs
 

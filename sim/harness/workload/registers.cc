@@ -37,9 +37,9 @@ void Registers::ask(const Choice& choice, std::uint64_t nth, Wish wish, Request&
                : wish == Wish::del  ? OperationKind::del
                                     : OperationKind::set;
   const std::uint64_t spare = std::min<std::uint64_t>(demand_.keys, WorkloadSpec::kRotatedKeys - 1);
-  const std::uint64_t key = key_number(request.pinned.is_none() ? draw_key(choice, nth, request)
-                                       : wish == Wish::probe    ? spare
-                                                                : 0);
+  const std::uint64_t key = key_number(wish == Wish::probe        ? spare
+                                       : request.pinned.is_none() ? draw_key(choice, nth, request)
+                                                                  : 0);
   char name[1 + kMostDigits];
   if (wish != Wish::probe || request.key.empty())
     request.key = std::string_view(name, write_name(name, 'k', key));

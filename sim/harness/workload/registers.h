@@ -19,9 +19,9 @@ class Registers : public Workload {
 
   void prepare(const Choice& choice, const Demand& demand) override;
   bool reads_on_demand() const override { return true; }
-  // A request pinned to a node uses the first key, except with Wish::probe: that keeps
-  // Request::key, or takes a spare key if that is empty. A cas becomes a plain write if its client
-  // has seen no value of the key.
+  // Wish::probe keeps Request::key, or takes a spare key if that is empty. Any other request pinned
+  // to a node uses the first key. A cas becomes a plain write if its client has seen no value of
+  // the key.
   void ask(const Choice& choice, std::uint64_t nth, Wish wish, Request& request) override;
   void succeeded(const Request& request, const Answer& answer) override;
 

@@ -28,7 +28,7 @@ struct Request {
   std::vector<std::string> words = {};
   bool is_asked_once = false;  // a refusal is a final result, as when a transaction aborts
   bool is_final = false;       // one of the reads that end a run
-  bool is_probe = false;       // a write that tests whether the node `pinned` accepts writes
+  bool is_probe = false;       // a write that tests whether `pinned`, or any node, takes writes
   ClientId session = {};       // none: the client uses no session
   std::uint64_t sequence = 0;  // a write's number within its session
 

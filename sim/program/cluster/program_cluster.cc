@@ -117,11 +117,26 @@ void ProgramCluster::plan_final_requests(const System& system, const Scenario& s
        .failover = milliseconds(system.failover_ms),
        .waits_for_writes = true,
        .has_overtime = has_overtime,
-       .samples_each_node = checks_each_node && needs_samples});
-  if (!checks_each_node) return;
+       .samples_each_node = checks_each_node && needs_samples,
+       .precede_overwrites = system.is_linearizable});
+  is_serving_unknown_ = false;
+  if (checks_each_node) plan_final_writes(system, scenario);
+}
+
+void ProgramCluster::plan_final_writes(const System& system, const Scenario& scenario) {
+  const WorldSettings& world = run().plan->world;
+  const auto& known = scenario.offers.serving_nodes;
+  const auto serving = known.find(name_of_cluster(world.nodes - world.spares, system.chosen));
+  is_serving_unknown_ = serving == known.end() && count_of(system.asked_role().founders) > 1;
+  if (is_serving_unknown_ && run().plan->faults.empty())
+    return checker().survey_nodes({.nodes = system.asked_role().founders,
+                                   .has_registers = system.has_registers(),
+                                   .most_writes = system.max_writes,
+                                   .failover = milliseconds(system.failover_ms)});
   const NodeSet asked = system.asked_role().nodes;
   checker().write_finally(
       {.healthy_nodes = [this, asked] { return status_->healthy_nodes() & asked; },
+       .serving = serving == known.end() ? ServingNodes() : serving->second,
        .every_node_serves = system.promises.contains("every_node_serves"),
        .has_registers = system.has_registers(),
        .failover = milliseconds(system.failover_ms)});
@@ -356,6 +371,8 @@ void ProgramCluster::add_what_was_left_out(std::vector<std::string>& to) const {
       "replication: no node has sent a byte to another");
   for (const Role& role : system.roles)
     if (!system.role_settings.at(role.name).is_once) add_what_was_left_out(role, to);
+  add(is_serving_unknown_ && !run().plan->faults.empty(),
+      "whether each node takes writes again: the trial `each_node` has not passed");
   add(system.starts_early,
       "the first start: " +
           (system.may_skip_warm_up() ? "no run has skipped the warm-up" : system.why_always_warm));

@@ -104,6 +104,7 @@ class ProgramCluster : public BlackBoxCluster, FormatFaults, protected MachineEv
   void judge_assertions();
   void take_exit(Party machine, const Exit& exit);
   void plan_final_requests(const System& system, const Scenario& scenario, bool has_overtime);
+  void plan_final_writes(const System& system, const Scenario& scenario);
   void restart_harmed_nodes();
   void follow_leader(const Role& role);
   void add_what_was_left_out(const Role& role, std::vector<std::string>& to) const;
@@ -134,7 +135,8 @@ class ProgramCluster : public BlackBoxCluster, FormatFaults, protected MachineEv
   PerNode<LastLine> last_lines_;
   Partners partners_;
   bool have_nodes_talked_ = false, has_node_answered_ = false;
-  NodeSet contacted_nodes_ = 0;  // by any machine that is not a node
+  bool is_serving_unknown_ = false;  // no trial has shown which of several nodes take writes
+  NodeSet contacted_nodes_ = 0;      // by any machine that is not a node
 };
 
 }  // namespace quorate::sim::program

@@ -39,4 +39,9 @@ TextsByName chosen_in(const Choices& choices, const Scenario& scenario, std::uin
 // "threshold = 2, sync = always"
 std::string words_of_choice(const TextsByName& chosen);
 
+// Returns the key of Offers::serving_nodes for a cluster of `nodes`, not counting its spares.
+inline std::string name_of_cluster(std::int64_t nodes, const TextsByName& chosen) {
+  return std::to_string(nodes) + ' ' + words_of_choice(chosen);
+}
+
 }  // namespace quorate::sim::program

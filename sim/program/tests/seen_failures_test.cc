@@ -242,11 +242,47 @@ TEST_CASE_FIXTURE(Fronts, "seen failures: a node that takes no more writes is no
     for (const char* const variant : {"sound", "shards"})
       CHECK_MESSAGE((sweep_fronts(variant) == 0 && lacks("stuck_node")), variant, out, err);
     for (const char* const variant : {"moving_shards", "routed_shards"})
-      CHECK_MESSAGE(sweep_fronts(variant, "s.json --seeds 4 --allow idle_node") == 0, out, err);
+      CHECK_MESSAGE(sweep_fronts(variant, "s.json --seeds 4 --allow idle_node") == 4, out, err);
+    CHECK(sweep_fronts("routed_shards", "s.json --seeds 2 --allow idle_node,stuck_node") == 0);
   }
-  // Each key is written only once, so it takes two other nodes to tell.
   scenario["faults"][0]["node"] = "node-3";
   CHECK((sweep_fronts("gives_up") == 1 && says("node-3 used to take writes")));
+}
+
+TEST_CASE_FIXTURE(Fronts,
+                  "seen failures: two stuck nodes do not hide each other" * Needs{"python3"}) {
+  // Neither of them has had a write before that, and only node 1 takes one afterwards.
+  scenario["faults"][0]["at_ms"] = 0;
+  CHECK(sweep_fronts("sound") == 0);
+  CHECK(sweep_fronts("gives_up", "s.json --seeds 1 --failures kept") == 1);
+  CHECK(says("takes writes in a run without faults, but takes none"));
+  CHECK(quorate("replay kept/*.json") == 1);
+  CHECK(sweep_fronts("gives_up", "s.json --seeds 2 --shard 2/2 --results results") == 1);
+  system["nodes"] = {{"min", 3}, {"max", 5}};
+  scenario["cluster"]["nodes"] = 5;
+  CHECK((quorate("replay s.json") == 1 && says("eventually_every_node_serves")));
+}
+
+TEST_CASE_FIXTURE(Fronts, "evidence: stuck nodes of a job queue leave a sweep undecided" *
+                              Needs{"python3"}) {
+  system.merge_patch(Json::parse(R"({"workload": "jobs", "client": {
+      "write": "PUT http://{address}:8080/{key} done", "read": "GET http://{address}:8080/"}})"));
+  scenario["workload"].erase("keys");
+  scenario["workload"].erase("reads_percent");
+  CHECK((sweep_fronts("sound") == 0 && lacks("stuck_node")));
+  CHECK((sweep_fronts("gives_up") == 4 && says("(stuck_node)") && says("quorate replay")));
+  system["allow"] = "stuck_node";
+  CHECK(sweep_fronts("gives_up") == 0);
+}
+
+TEST_CASE_FIXTURE(Fronts, "seen failures: the write of a check does not repair a stale copy" *
+                              Needs{"python3"}) {
+  scenario.merge_patch(Json::parse(R"({"workload": {"clients": 1, "keys": 1, "writes": 2},
+      "faults": [{"fault": "black_hole", "node": "node-1", "peer": "node-3", "at_ms": 0,
+                  "for_ms": 8000}]})"));
+  const std::string arguments = "s.json --seeds 6 --keep-going --json";
+  REQUIRE(sweep_fronts("pushes {address:2} {address:3}", arguments) == 1);
+  CHECK(Json::parse(out)["violations"] == 6);
 }
 
 TEST_CASE_FIXTURE(Fronts, "evidence: each node must take part" * Needs{"python3"}) {

@@ -41,9 +41,7 @@ TEST_CASE_FIXTURE(Cluster, "working nodes: a follower that passed writes on must
   const auto first = nlohmann::json::parse(out)["failures"][0]["first"]["violations"][0];
   CHECK_FALSE(first.contains("waits"));  // the stuck node only polls, as the others do
   REQUIRE(run(R"(sed -i 's/, "replicas_agree"//' system.json)") == 0);
-  CHECK(groups(cut_of("node-1")).empty());
-  CHECK(says("stuck_node"));
-  CHECK(nlohmann::json::parse(out)["scenarios"][0].contains("warned"));
+  CHECK(groups(cut_of("node-1")) == "a node takes no more writes;");
 }
 
 TEST_CASE_FIXTURE(Cluster, "working nodes: the swarms check each node") {

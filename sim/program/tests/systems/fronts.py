@@ -1,13 +1,16 @@
 """Three nodes in front of the memory of node 1.
 
-    fronts.py ID ADDRESS ADDRESS_OF_NODE_1 VARIANT
+    fronts.py ID ADDRESS ADDRESS_OF_NODE_1 VARIANT [ADDRESSES_FOR_PUSHES]
 
 sound          Each node passes each request on.
 gives_up       After one failed request, a node never asks node 1 again.
+pushes         Each node reads its own copy. Node 1 sends it each write, but only once.
 unjoined       Nodes 2 and 3 never ask node 1.
 shards         Each node refuses the keys of the other two. This is sound.
 moving_shards  The same, but after 1.5 s node 1 leads all shards. This is sound.
 routed_shards  Node 1 serves all keys. Node 3 leads them at first, and then node 2. This is sound.
+
+A read of the empty key lists all keys.
 """
 import sys
 import time
@@ -15,7 +18,8 @@ import zlib
 
 from http_node import Reply, ask, found, serve
 
-ID, ADDRESS, PRIMARY, MODE = int(sys.argv[1]), *sys.argv[2:]
+ID, ADDRESS, PRIMARY, MODE = int(sys.argv[1]), *sys.argv[2:5]
+FOLLOWERS = sys.argv[5:]
 STARTED_AT = time.monotonic()
 values: dict[str, str] = {}
 has_given_up = MODE == "unjoined"
@@ -30,15 +34,25 @@ def owns(key: str) -> bool:
     return not MODE.endswith("shards") or zlib.crc32(key.encode()) % 3 + 1 == ID
 
 
+def handle_copy(key: str, value: str | None) -> Reply:
+    if value is not None:
+        values[key] = value
+    return found(values.get(key))
+
+
 def handle(path: str, value: str | None = None) -> Reply:
     global has_given_up
+    if MODE == "pushes" and (value is None or path.startswith("copy/")):
+        return handle_copy(path.removeprefix("copy/"), value)
     key = path.removeprefix("inner/")
     if key == path and not owns(key):
         return 421, "not my key"
     if ID == 1 and value is not None:
         values[key] = value
+        for follower in FOLLOWERS:
+            ask(follower, "copy/" + key, value)
     if ID == 1:
-        answer: str | None = values.get(key, "")
+        answer: str | None = values.get(key, "") if key else "\n".join(values)
     else:
         answer = None if has_given_up else ask(PRIMARY, "inner/" + key, value)
     if answer is None:
