@@ -15,7 +15,7 @@ struct QuorumDraft : Programs {
   int sweep(const std::string& bug, const std::string& swarm) {
     REQUIRE(run("cat system.json") == 0);
     nlohmann::json system = nlohmann::json::parse(out);
-    system["env"]["UNDO"] = bug;
+    system["env"]["BUGS"] = bug;
     write("bug.json", system.dump());
     const std::string seeds = bug.empty() ? "20 " : "300 ";  // about one run in twenty fails
     return run("$Q sweep --system bug.json --no-shrink --seeds " + seeds + swarm);

@@ -1,5 +1,5 @@
 // A key-value store on Raft.
-// A model-written first draft. The variable UNDO takes back the fixes that bugs.json lists.
+// A model-written first draft. The variable BUGS takes back the fixes that bugs.tsv lists.
 //
 //	PUT /kv/KEY, GET /kv/KEY
 //	GET /admin/members, PUT /admin/members/ID (body: address), DELETE /admin/members/ID
@@ -20,7 +20,7 @@ import (
 
 // undo reports whether the fix of that name is taken back.
 func undo(name string) bool {
-	return strings.Contains(","+os.Getenv("UNDO")+",", ","+name+",")
+	return strings.Contains(","+os.Getenv("BUGS")+",", ","+name+",")
 }
 
 var fwdClient = &http.Client{Timeout: 1500 * time.Millisecond}

@@ -1,5 +1,5 @@
 // A leaderless key-value store: majority reads and writes, versions, read repair.
-// A model-written first draft. The variable UNDO takes back the fixes that bugs.json lists.
+// A model-written first draft. The variable BUGS takes back the fixes that bugs.tsv lists.
 //
 // usage: server ID DATA_DIR CLIENT_PORT PEER0_ADDR PEER1_ADDR PEER2_ADDR
 use std::collections::HashMap;
@@ -29,7 +29,7 @@ struct Item {
 }
 
 fn undo(name: &str) -> bool {
-    std::env::var("UNDO").map_or(false, |v| v.split(',').any(|n| n == name))
+    std::env::var("BUGS").map_or(false, |v| v.split(',').any(|n| n == name))
 }
 
 extern "C" {
