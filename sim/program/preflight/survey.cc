@@ -9,6 +9,7 @@
 #include "reports/text/differences_text.h"
 #include "sim/harness/world/cannot_run.h"
 #include "sim/program/clients/http_interpreter.h"
+#include "sim/program/preflight/build_advice.h"
 #include "sim/program/preflight/node_answers.h"
 #include "sim/program/preflight/node_keys.h"
 #include "sim/program/system/date.h"
@@ -703,6 +704,7 @@ std::string Survey::measure() {
   const System system = system_with(*this, keys, *find(keys, "client"));
   if (!system.has_registers())
     throw BadInput(file + R"(: only a system with a "client" of registers can be measured)");
+  if (const std::string advice = advice_on_build(system); !advice.empty()) say(advice);
   say("Measuring the start, with the client.");
   std::optional<std::string> choices;
   for (Duration timeout = kFirstTimeout; !choices;)

@@ -92,6 +92,30 @@ TEST_CASE("init: the printed command sweeps a server that speaks RESP, and no fi
   CHECK(programs.run("$Q scenarios sub/s.json") == 0);
 }
 
+TEST_CASE("init: advises a PIE only to a cluster in Go with fixed addresses" * Needs{"go"}) {
+  Programs programs;
+  programs.write("node.go", R"(package main
+    import ("io"; "net/http")
+    func main() {
+      values := map[string][]byte{}
+      http.ListenAndServe(":8080", http.HandlerFunc(func(to http.ResponseWriter, r *http.Request) {
+        if r.Method == "PUT" { values[r.URL.Path], _ = io.ReadAll(r.Body); return }
+        if values[r.URL.Path] == nil { to.WriteHeader(404) }
+        to.Write(values[r.URL.Path])
+      }))
+    })");
+  const auto advises = [&](const std::string& mode, int nodes) {
+    REQUIRE_MESSAGE(programs.run("GOCACHE=$PWD/.cache go build -buildmode=" + mode +
+                                 " node.go && rm -f system.json && $Q init --nodes " +
+                                 std::to_string(nodes) + " -- ./node") == 0,
+                    programs.err);
+    return programs.out.contains("-buildmode=pie");
+  };
+  CHECK(advises("exe", 2));
+  CHECK_FALSE(advises("exe", 1));
+  CHECK_FALSE(advises("pie", 2));
+}
+
 TEST_CASE("init: finds the HTTP request that reads back, though RESP kills the server") {
   Programs programs;
   programs.compile_main(kHttpServer);
