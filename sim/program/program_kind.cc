@@ -29,6 +29,8 @@ constexpr std::string_view kWhyProgramsMayDiffer =
     "Or a program executes CPUID or RDRAND in code that it generates, or that has neither symbols "
     "nor unwind tables: there the real CPU answers";
 
+constexpr const char* kLongValues = "long_values";  // the swarm
+
 bool draws_large_values(const Scenario& scenario) {
   return scenario.cluster.warm_up == kWarmUpWithData ||
          std::ranges::any_of(scenario.variations, [](const Variation& variation) {
@@ -167,10 +169,18 @@ Prepared ProgramKind::prepare(const std::vector<Scenario>& scenarios) const {
       std::ranges::none_of(scenarios, draws_large_values) &&
       !std::ranges::contains(scenarios, without_faults.file, &Scenario::file))
     return prepared;
-  const std::optional<ValueSizes::Failure>& failure = find_value_sizes().failure;
+  const auto add_failure = [&](const std::string& scenario, Trials trials) {
+    const std::optional<ValueSizes::Failure>& failure = find_value_sizes(trials).failure;
+    if (failure && failure->is_violation && !prepared.failed_trial)
+      prepared.failed_trial = {scenario, failure->seed};
+  };
+  add_failure(without_faults.file, Trials::quick);
+  if (std::ranges::any_of(scenarios, [this](const Scenario& one) {
+        return draws_large_values(one) && asks_for_dear_values(one);
+      }))
+    add_failure(kLongValues, Trials::all);
+  if (const auto& limit = find_value_sizes().limit) prepared.late = {kLongValues, limit->late_work};
   prepared.tours = plan_tours();
-  if (failure && failure->is_violation && !prepared.failed_trial)
-    prepared.failed_trial = {without_faults.file, failure->seed};
   return prepared;
 }
 
@@ -196,7 +206,7 @@ PreflightCache ProgramKind::cache(const std::string& question) const {
 }
 
 PreflightCache ProgramKind::cache_of_sites() const {
-  return cache("sites, with values up to " + std::to_string(find_value_sizes().longest));
+  return cache("sites, with values up to " + std::to_string(find_value_sizes().longest_cheap()));
 }
 
 const std::vector<Site>& ProgramKind::find_sites() const {
@@ -218,20 +228,48 @@ const std::vector<Site>& ProgramKind::find_sites() const {
   return *sites_;
 }
 
-const ValueSizes& ProgramKind::find_value_sizes() const {
-  if (value_sizes_) return *value_sizes_;
+const ValueSizes& ProgramKind::find_value_sizes(Trials trials) const {
+  if (trials == Trials::all)
+    if (const ValueSizes& quick = find_value_sizes(); !quick.limit || !quick.limit->has_untried)
+      return quick;
+  if (value_sizes_.contains(trials)) return value_sizes_.at(trials);
   ValueSizes all{INT64_MAX};
-  if (!system_.has_registers() || !system_.has_client()) return value_sizes_.emplace(all);
-  const PreflightCache entry = cache("value sizes");
+  if (!system_.has_registers() || !system_.has_client()) return value_sizes_[trials] = all;
+  const PreflightCache entry = cache(trials == Trials::all ? "all value sizes" : "value sizes");
   if (const std::optional<std::string> stored = entry.load())
-    return value_sizes_.emplace(unpacked<ValueSizes>(*stored));
-  for (const Scenario& scenario : with_each_choice(calm())) {
-    const ValueSizes own = try_value_sizes(*this, system_, scenario);
-    all = {std::min(all.longest, own.longest), all.failure ? all.failure : own.failure,
-           all.have_verdicts && own.have_verdicts};
-  }
+    return value_sizes_[trials] = unpacked<ValueSizes>(*stored);
+  for (const Scenario& scenario : with_each_choice(calm()))
+    all.add(try_value_sizes(*this, system_, scenario, trials));
   if (all.have_verdicts) entry.store(packed(all));
-  return value_sizes_.emplace(all);
+  return value_sizes_[trials] = all;
+}
+
+bool ProgramKind::asks_for_dear_values(const Scenario& scenario) const {
+  const std::int64_t bytes = scenario.workload.value_bytes.max;
+  return scenario.file == kLongValues ||
+         (bytes > ValueSizes::kFirstTrialBytes && bytes > find_value_sizes().longest_cheap());
+}
+
+void ProgramKind::fit_values(Scenario& scenario) const {
+  if (scenario.file == scenarios_.front().name)
+    if (const std::optional<ValueSizes::Failure>& failure = find_value_sizes().failure)
+      set_trial_values(system_, failure->bytes, scenario);
+  // A saved failure comes fitted, and under another name.
+  if (!draws_large_values(scenario) || scenario.offers.most_value_bytes != INT64_MAX) return;
+  const ValueSizes& quick = find_value_sizes();
+  scenario.offers.most_value_bytes = quick.longest_cheap();
+  if (!asks_for_dear_values(scenario)) return;
+  const ValueSizes& all = find_value_sizes(Trials::all);
+  scenario.offers.most_value_bytes = all.longest;
+  if (scenario.file != kLongValues || !quick.limit || !quick.limit->has_untried) return;
+  // One run with a large state could outlast the sweep.
+  std::erase_if(scenario.variations,
+                [](const Variation& one) { return one.name == "longest_values"; });
+  if (!all.failure || !all.failure->is_violation) return;
+  scenario = calm();
+  scenario.seed = all.failure->seed;
+  scenario.file = kLongValues;
+  set_trial_values(system_, all.failure->bytes, scenario);
 }
 
 NodeSet ProgramKind::find_applying_nodes() const try {
@@ -300,6 +338,7 @@ const ServingTrials& ProgramKind::find_serving_nodes() const {
 }
 
 void ProgramKind::fit(Scenario& scenario) const {
+  fit_values(scenario);
   scenario.offers.harmless_signs = find_harmless_signs();
   if (system_.recover_within_ms > 0) scenario.recover_within_ms = system_.recover_within_ms;
   if (aims_at_sites(scenario)) {
@@ -307,10 +346,6 @@ void ProgramKind::fit(Scenario& scenario) const {
     if (!tours_) tours_ = std::make_shared<std::vector<Tour>>(tours_of(plan_tours()));
     scenario.offers.tours = tours_;
   }
-  if (scenario.file == scenarios_.front().name)
-    if (const std::optional<ValueSizes::Failure>& failure = find_value_sizes().failure)
-      set_trial_values(system_, failure->bytes, scenario);
-  if (draws_large_values(scenario)) scenario.offers.most_value_bytes = find_value_sizes().longest;
   if (!needs_facts_on_nodes(scenario)) return;
   scenario.offers.serving_nodes = find_serving_nodes().by_cluster;
   if (system_.has_client() && system_.has_log_lines(LogKind::applied))
@@ -378,7 +413,9 @@ std::string ProgramKind::remedy_for(const Scenario& scenario, const Violated& vi
   const std::int64_t longest =
       is_amid_data ? FirstData::kLongestValue : scenario.workload.value_bytes.max;
   if (longest > FirstData::kShortestValue)
-    if (const auto& failure = find_value_sizes().failure; failure && longest > failure->working)
+    if (const auto& failure =
+            find_value_sizes(asks_for_dear_values(scenario) ? Trials::all : Trials::quick).failure;
+        failure && longest > failure->working)
       return "values of " + reports::counted(failure->working, "byte") +
              R"( still work; if the system and its client are not meant for longer ones, set )"
              R"("max_value_bytes": )" +

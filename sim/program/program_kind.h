@@ -46,10 +46,11 @@ class ProgramKind final : public NodeKind {
   Prepared prepare(const std::vector<Scenario>& scenarios) const override;
   std::vector<std::string> learn(const Tours& tours) const override;
   // Adapts `scenario` to the system. Limits the values of a built-in swarm, or of a copy of one, to
-  // the size that the programs support. If a long value has crashed them, `calm` gets values of
-  // that size. The system's `recover_within_ms` replaces the scenario's. A scenario whose faults
-  // aim at call sites gets the list of sites, and one with `checks_each_node` gets what the trials
-  // have shown about each node.
+  // a size that the programs support, and that is cheap (value_costs.h). If a long value has
+  // crashed them, `calm` gets values of that size, or `long_values` after a slow trial. The
+  // system's `recover_within_ms` replaces the scenario's. A scenario whose faults aim at call sites
+  // gets the list of sites, and one with `checks_each_node` gets what the trials have shown about
+  // each node.
   void fit(Scenario& scenario) const override;
 
   reports::ShellCommand arguments() const override { return options_.arguments; }
@@ -75,11 +76,14 @@ class ProgramKind final : public NodeKind {
  private:
   Scenario calm() const;
   // These two make trial runs, unless the result is already in memory or in the PreflightCache.
-  const ValueSizes& find_value_sizes() const;
+  const ValueSizes& find_value_sizes(Trials trials = Trials::quick) const;
   std::string remedy_for(const Scenario& scenario, const Violated& violated) const;
   NodeSet find_applying_nodes() const;
   const std::vector<std::uint64_t>& find_harmless_signs() const;
   const ServingTrials& find_serving_nodes() const;
+  // Returns whether the scenario has dear values in all its runs, and not only in variations.
+  bool asks_for_dear_values(const Scenario& scenario) const;
+  void fit_values(Scenario& scenario) const;
   const std::vector<Site>& find_sites() const;
   PreflightCache cache(const std::string& question) const;
   PreflightCache cache_of_sites() const;
@@ -101,7 +105,7 @@ class ProgramKind final : public NodeKind {
   mutable std::optional<NodeSet> applying_nodes_;
   mutable std::optional<std::vector<std::uint64_t>> harmless_signs_;
   mutable std::optional<ServingTrials> serving_trials_;
-  mutable std::optional<ValueSizes> value_sizes_;  // set by find_value_sizes()
+  mutable std::map<Trials, ValueSizes> value_sizes_;  // set by find_value_sizes()
   mutable std::optional<std::vector<Site>> sites_;
   mutable std::shared_ptr<const std::vector<Tour>> tours_;
   // Keyed by nodes, spares and settings, which decide the disks that machines begin with.

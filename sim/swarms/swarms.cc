@@ -103,6 +103,7 @@ constexpr SwarmRow kSwarmRows[] = {
     {"leader_gone", 1, 4},
     {"damaged_bytes", 1, 1},
     {"long_runs", 3, 5},
+    {"long_values", 8, 18, false, true},  // about a tenth of the sweep
     {"union_swarm", 2, 3, true},
     {"composed", 0, 48},  // about a third of the sweep
     {"short_reigns"},

@@ -454,7 +454,7 @@ SweepOutcome sweep_with(const sim::NodeKind& sound, const SweepRequest& request,
   };
   std::vector<reports::KeptFailure> kept = kept_entries(outputs.failure_files());
   options.known = sim::KnownFailures(kept, tested.kind.traits().secrets);
-  const sim::SweepStart start =
+  sim::SweepStart start =
       sim::start_sweep(tested.kind, tested.scenarios, request.scenarios.empty(), options);
   check_has_needed_drills(request.report, start.prepared);
   // Without the sites an earlier result can't be continued, so it stays as it is.

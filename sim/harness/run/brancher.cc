@@ -7,6 +7,7 @@
 #include "sim/harness/run/packed_result.h"
 #include "sim/harness/world/cannot_run.h"
 #include "sim/support/workers/call_site.h"
+#include "sim/support/workers/late_set_up.h"
 #include "sim/support/workers/wall_clock.h"
 
 namespace quorate::sim {
@@ -39,6 +40,7 @@ RunResult Brancher::run(const RunOrder& order) {
                            options.lists_openings;
   began_us_ = wall_us();
   const std::int64_t ordered_us = cpu_before_us_ = cpu_us();
+  late_set_up_us() = 0;
   RunResult result = result_or_exception(kind_, order, [&] {
     if (options.branch && options.branch->after >= Time() && !is_observed) return run_branch(order);
     begin(order, options);
@@ -46,8 +48,8 @@ RunResult Brancher::run(const RunOrder& order) {
   });
   if (!result.is_of_copy) runner_.reset();
   result.took_us = wall_us() - began_us_;
-  result.cpu_us = cpu_us() - cpu_before_us_;
-  result.warm_up_us = cpu_before_us_ - ordered_us;
+  result.cpu_us = cpu_us() - cpu_before_us_ - late_set_up_us();
+  result.warm_up_us = cpu_before_us_ - ordered_us + late_set_up_us();
   return result;
 }
 

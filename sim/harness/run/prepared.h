@@ -33,6 +33,14 @@ struct FailedTrial {
   std::uint64_t seed = 0;
 };
 
+// A scenario whose trials and runs are dear. The default sweep neither fits it nor runs it until it
+// has done enough other work (schedule.h). If NodeKind::fit() then leaves it no random faults, it
+// has become a trial that fails with its own seed.
+struct LateScenario {
+  std::string name;        // one of NodeKind::scenarios()
+  std::uint64_t work = 0;  // an estimate for fit() and the first run, as in RunResult::cost()
+};
+
 struct Prepared {
   std::optional<FailedTrial> failed_trial = {};  // the first; every sweep counts it as a run
   std::optional<TourPlan> tours = {};            // always set if a scenario aims at sites
@@ -42,6 +50,7 @@ struct Prepared {
   // The runs that the kind had to make already, by scenario. A sweep counts them instead of making
   // them again. They have not seen the sweep's own reports, so their digests may not repeat.
   std::map<std::string, RunResult> runs_with_seed_0 = {};
+  std::optional<LateScenario> late = {};
 };
 
 }  // namespace quorate::sim

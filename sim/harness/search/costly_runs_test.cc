@@ -25,6 +25,7 @@
 #include "sim/harness/search/sweep.h"
 #include "sim/harness/search/why.h"
 #include "sim/harness/world/cannot_run.h"
+#include "sim/support/workers/late_set_up.h"
 #include "sim/support/workers/supervisor.h"
 
 namespace quorate::sim::costly_runs_test {
@@ -100,6 +101,39 @@ TEST_CASE("costly runs: each test runs once before the cheapest is repeated") {
     CHECK(result.scenarios.front().violations == 0);
     CHECK(result.violations == (repeats ? 0 : 1));
     CHECK(result.runs == 5);
+  }
+}
+
+TEST_CASE(
+    "costly runs: a sweep of programs repeats only its cheapest run, and ends if that differs") {
+  for (const bool repeats : {true, false}) {
+    ScriptedKind kind;
+    std::vector<Scenario> scenarios(2, kind.two_crashes);
+    scenarios.back().file = "cheap";
+    scenarios.back().faults.clear();
+    scenarios.back().workload.writes = {1, 1};
+    const SharedMemory<std::atomic<int>> restarts;
+    kind.on_start = [&](const Start& start) {
+      *restarts += start.nth == 1 ? 1 : 0;
+      const int runs = kind.counts->runs;
+      if (!repeats && runs > 2) start.world.digest_decision(static_cast<std::uint64_t>(runs));
+    };
+    const reports::SweepResult result =
+        sweep(kind, scenarios, {.plan = {.last_seed = 2}, .jobs = {1}, .progress = {}});
+    CHECK(result.runs == (repeats ? 6 : 2));
+    CHECK(*restarts == (repeats ? 3 : 1));
+    if (repeats) CHECK(kind.counts->runs == 7);
+    CHECK(result.scenarios.back().violations == (repeats ? 0 : 1));
+  }
+}
+
+TEST_CASE("costly runs: no second worker repeats a costly set-up that a run has made") {
+  for (const bool is_costly : {false, true}) {
+    ScriptedKind kind;
+    kind.on_start = [&](const Start& /*start*/) { late_set_up_us() = is_costly ? 2'000'000 : 0; };
+    swept(kind, 1);
+    CHECK(kind.counts->runs == 2);
+    if (is_costly) CHECK(kind.counts->set_ups == 1);
   }
 }
 

@@ -4,6 +4,7 @@
 #include <bit>
 #include <cmath>
 #include <set>
+#include <utility>
 
 #include "sim/harness/fault/variations.h"
 
@@ -88,11 +89,13 @@ Schedule::Schedule(const std::vector<Scenario>& scenarios, const SweepPlan& plan
     if (is_together)
       shares =
           std::max(static_cast<double>(plan.together_of.at(lanes_.size())) / kTestsPerShare, 1.0);
-    lanes_.push_back({.seeds = seeds,
-                      .is_test = is_test,
-                      .together_of = is_together ? plan.together_of.at(lanes_.size()) : 0,
-                      .shares = shares,
-                      .left = seeds.size()});
+    lanes_.push_back(
+        {.seeds = seeds,
+         .is_test = is_test,
+         .together_of = is_together ? plan.together_of.at(lanes_.size()) : 0,
+         .shares = shares,
+         .left = seeds.size(),
+         .late_work = plan.late.contains(lanes_.size()) ? plan.late.at(lanes_.size()) : 0});
     has_suites_ = has_suites_ || lanes_.back().together_of > 0;
     first_runs_ += lanes_.back().together_of == 0 && seeds.size() > 0 ? 1 : 0;
   }
@@ -214,7 +217,9 @@ std::optional<std::int64_t> Schedule::limit_of_suites(const std::vector<PlannedR
 }
 
 std::vector<PlannedRun> Schedule::first_runs() const {
-  return runs_up_to(1, &Lane::has_run_together, false);
+  std::vector<PlannedRun> runs = runs_up_to(1, &Lane::has_run_together, false);
+  std::erase_if(runs, [this](const PlannedRun& run) { return lanes_[run.scenario].late_work > 0; });
+  return runs;
 }
 
 // Returns runs of the single tests whose `flag` has that value, until each has had `runs`. The
@@ -292,7 +297,7 @@ std::vector<PlannedRun> Schedule::next_costly_round() const {
   double swarms = 0, tests = 0;
   for (std::size_t i = 0; i < lanes_.size(); ++i) {
     const Lane& lane = lanes_[i];
-    if (lane.counted_runs == 0 && lane.together_of == 0)
+    if (lane.counted_runs == 0 && lane.together_of == 0 && lane.late_work == 0)
       add_runs(i, 1 + static_cast<std::uint64_t>(lane.shares / kSharesPerFirstRun), round);
     runs += lane.counted_runs;
     (lane.is_test ? tests : swarms) += lane.shares;
@@ -302,7 +307,7 @@ std::vector<PlannedRun> Schedule::next_costly_round() const {
                         [this](const PlannedRun& run) { return lanes_[run.scenario].is_favoured; });
   if (!round.empty()) return round;
   for (std::size_t i = 0; i < lanes_.size(); ++i)
-    if (lanes_[i].counted_runs == 0) add_runs(i, 1, round);
+    if (lanes_[i].counted_runs == 0 && lanes_[i].late_work == 0) add_runs(i, 1, round);
   if (!round.empty()) return round;
   // The lanes by their work per share, in the middle of their next run.
   std::set<std::pair<double, std::size_t>> queue;
@@ -310,7 +315,8 @@ std::vector<PlannedRun> Schedule::next_costly_round() const {
   const auto enqueue = [&](std::size_t i) {
     const Lane& lane = lanes_[i];
     if (planned[i] == lane.left) return;
-    const std::uint64_t work = lane.work + lane.work / lane.counted_runs * (2 * planned[i] + 1) / 2;
+    const std::uint64_t mean = lane.late_work > 0 ? lane.late_work : lane.work / lane.counted_runs;
+    const std::uint64_t work = lane.work + mean * (2 * planned[i] + 1) / 2;
     const double all = lane.is_test ? tests * (kTestsPart - 1) : swarms;
     const std::uint64_t made = lane.runs + planned[i];
     if (lane.is_favoured && made < kFirstStage)
@@ -321,6 +327,7 @@ std::vector<PlannedRun> Schedule::next_costly_round() const {
   for (std::size_t i = 0; i < lanes_.size(); ++i) enqueue(i);
   while (!queue.empty() && round.size() < std::clamp(runs / 2, kFirstStage, kRoundRunsPerJob)) {
     const std::size_t i = queue.extract(queue.begin()).value().second;
+    if (lanes_[i].late_work > 0 && !round.empty()) break;
     round.push_back({i, lanes_[i].seeds[lanes_[i].runs + planned[i]++]});
     enqueue(i);
   }
@@ -376,8 +383,9 @@ std::vector<double> Schedule::runs_owed(std::int64_t elapsed_us) const {
 void Schedule::played(const PlannedRun& run, std::int64_t took_us, std::uint64_t work) {
   Lane& lane = lanes_[run.scenario];
   if (lane.runs < kFirstStage) lane.first_events += work;
-  // A run that has died has counted nothing.
-  lane.work += work > 0 ? work : most_work_;
+  // A run that has died has counted nothing. A late scenario's first run also stands for its
+  // trials.
+  lane.work += std::max(work > 0 ? work : most_work_, std::exchange(lane.late_work, 0));
   most_work_ = std::max(most_work_, work);
   if (lane.runs == 0 && lane.together_of == 0) {
     lane.has_started_job = ++made_first_runs_ <= jobs_;

@@ -13,7 +13,8 @@
 // If runs are expensive, a whole sweep may be shorter than one stage. Such runs follow one fixed
 // order, with or without a time limit: the next run goes to the scenario that is furthest below its
 // share of the work. Within a round the work is estimated, so the order does not depend on the
-// number of jobs.
+// number of jobs. A late scenario has no part in the first round. Its first run waits until its
+// share covers the expected work, and begins a round.
 //
 // A round of users' tests is sorted by seed. So runs that share a checkpoint follow each other, and
 // each shard begins with other tests.
@@ -61,6 +62,8 @@ struct SweepPlan {
   // If false, the time limit ends even the first round.
   bool runs_each_scenario = true;
   bool is_of_tests = false;  // the scenarios are a user's own tests
+  // For each late scenario, the expected work of its first run. Requires `has_costly_runs`.
+  std::map<std::size_t, std::uint64_t> late = {};
 };
 
 // Describes the settings on which all shards of one sweep must agree.
@@ -106,7 +109,8 @@ class Schedule {
   // suite that exceeds it has no verdict, since it may hang, and is to be dropped.
   std::optional<std::int64_t> limit_of_suites(const std::vector<PlannedRun>& round,
                                               std::int64_t elapsed_us) const;
-  // Returns the first runs of the tests that have not run yet, neither alone nor together.
+  // Returns the first runs of the tests that have not run yet, neither alone nor together. Late
+  // scenarios are left out.
   std::vector<PlannedRun> first_runs() const;
 
   // Returns whether the time limit has passed. It stays false until each scenario has had a run or,
@@ -151,6 +155,7 @@ class Schedule {
     std::uint64_t work = 0;          // the total work of `counted_runs`
     std::uint64_t first_events = 0;  // the events of the lane's first stage
     std::uint64_t lead = 1;          // multiplies the length of this lane's stages
+    std::uint64_t late_work = 0;     // as in SweepPlan::late, until the lane has a counted run
 
     // Requires that the lane has had a run.
     double mean_us() const { return spent_us / static_cast<double>(runs); }

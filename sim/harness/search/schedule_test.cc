@@ -52,6 +52,28 @@ TEST_CASE("beside a swarm, a test plays its own seed first and once, and a tenth
   CHECK(seeds[2] == Seeds{1, 0, 2, 3});
 }
 
+TEST_CASE("a late swarm waits for its share of the work, and its first run begins a round") {
+  constexpr std::uint64_t kLateWork = 1000;  // the other runs have 1
+  std::vector<Scenario> scenarios(2, swarm());
+  scenarios[0].shares = 9;
+  scenarios[1].shares = 1;
+  Schedule schedule(scenarios,
+                    {.last_seed = kLastSeed, .has_costly_runs = true, .late = {{1, kLateWork}}}, 1);
+  CHECK(schedule.first_runs().size() == 1);
+  std::uint64_t work = 0, late_work = 0;
+  while (work < 100 * kLateWork)
+    for (bool begins_round = true; const PlannedRun& run : schedule.next_round(0)) {
+      const bool is_late = run.scenario == 1;
+      if (is_late && late_work == 0) CHECK(begins_round);
+      begins_round = false;
+      schedule.played(run, 1, is_late ? kLateWork : 1);
+      work += is_late ? kLateWork : 1;
+      late_work += is_late ? kLateWork : 0;
+      if (is_late) CHECK(5 * late_work <= work);
+    }
+  CHECK(12 * late_work > work);
+}
+
 TEST_CASE("a slow swarm gets as much time as a fast one, and all tests together a tenth") {
   const std::vector<std::int64_t> run_us{1000, 50'000, 500, 20'000};
   const auto seeds = played({swarm(), swarm(), test_with_seed(1), test_with_seed(1)},

@@ -20,7 +20,9 @@ namespace {
 
 constexpr std::size_t kLongRound = 2048;  // no more runs are announced to the workers
 
-SweepPlan plan_for(const NodeKind& kind, const std::vector<Scenario>& scenarios, SweepPlan plan) {
+SweepPlan plan_for(const NodeKind& kind, const std::vector<Scenario>& scenarios, SweepPlan plan,
+                   const SweepStart* start) {
+  if (start && start->late) plan.late[*start->late] = start->prepared.late->work;
   plan.has_costly_runs = !kind.shares_process();
   plan.is_of_tests = kind.traits().scenario_noun == reports::kTestNoun;
   for (std::size_t i = 0; i < scenarios.size(); ++i)
@@ -45,11 +47,12 @@ const RunResult* prepared_run(const SweepStart* start, const Scenario& scenario)
 }  // namespace
 
 Sweeper::Sweeper(const NodeKind& kind, const std::vector<Scenario>& scenarios,
-                 const SweepOptions& options)
+                 const SweepOptions& options, SweepStart* start)
     : kind_(kind),
       scenarios_(scenarios),
       options_(options),
-      plan_(plan_for(kind, scenarios, options.plan)),
+      start_(start),
+      plan_(plan_for(kind, scenarios, options.plan, start)),
       schedule_(scenarios, plan_, std::max(options.jobs.count, 1)),
       tally_(kind, scenarios, options.known, options.history, options.tells_each_scenario,
              plan_.first_seed) {
@@ -57,10 +60,12 @@ Sweeper::Sweeper(const NodeKind& kind, const std::vector<Scenario>& scenarios,
     if (kind.has_failed_before(scenarios[i])) schedule_.favour(i);
 }
 
-Sweeper::Sweeper(const NodeKind& kind, const SweepStart& start, const SweepOptions& options)
-    : Sweeper(kind, start.scenarios, options) {
-  start_ = &start;
-}
+Sweeper::Sweeper(const NodeKind& kind, const std::vector<Scenario>& scenarios,
+                 const SweepOptions& options)
+    : Sweeper(kind, scenarios, options, nullptr) {}
+
+Sweeper::Sweeper(const NodeKind& kind, SweepStart& start, const SweepOptions& options)
+    : Sweeper(kind, start.scenarios, options, &start) {}
 
 // Leaves out the runs that the interrupted sweep has counted.
 void Sweeper::take_first_runs() {
@@ -70,6 +75,7 @@ void Sweeper::take_first_runs() {
     if (earlier_ && ++seen[planned.scenario] <= earlier_->scenarios[planned.scenario].runs)
       continue;
     has_news = tally_.add(planned, run) || has_news;
+    note_if_cheapest(planned, run);
     if (start_->is_scheduled(planned.scenario)) schedule_.played(planned, run.took_us, run.cost());
   }
   is_spoiled_ = !start_->why_spoiled.empty();
@@ -89,12 +95,17 @@ void Sweeper::take_failed_trial() {
     tally_.add(planned, run);
 }
 
+void Sweeper::fit_late_scenario() {
+  kind_.fit(start_->scenarios[*std::exchange(start_->late, std::nullopt)]);
+}
+
 std::string Sweeper::continue_from(reports::SweepResult earlier) {
   const reports::SweepResult own = so_far();
   if (const std::string why = sweep_difference(earlier, own); !why.empty()) return why;
   if (earlier.shards.included != own.shards.included) return "it holds other shards";
   if (!earlier.resume || earlier.resume->build != options_.build)
     return "another build of the program has written it";
+  if (start_ && start_->late && earlier.scenarios[*start_->late].runs > 0) fit_late_scenario();
   if (!repeats(earlier)) return "its seeds are no longer the same runs";
   for (std::size_t i = 0; i < scenarios_.size(); ++i)
     schedule_.skip(i, earlier.scenarios[i].runs, earlier.scenarios[i].seconds * 1e6,
@@ -145,17 +156,18 @@ bool Sweeper::fails(const RunResult& run) {
 RunOrder Sweeper::order_for(const PlannedRun& run) const {
   RunOptions options{.finds_cause_of_loss = options_.keep_going};
   if (plan_.together_of.contains(run.scenario)) options.suite_ends_at_us = suites_end_at_us_;
-  if (plan_.is_of_tests) options.checks_repeats = RepeatSample::has_seed(run.seed);
+  if (plan_.has_costly_runs) options.checks_repeats = RepeatSample::has_seed(run.seed);
   return {scenarios_[run.scenario], run.seed, options};
 }
 
-// Without a time limit the choice must be the same on every machine.
+// Without a time limit the choice must be the same on every machine. The work of a test that
+// computes says little about its time.
 void Sweeper::note_if_cheapest(const PlannedRun& planned, const RunResult& run) {
-  if (!plan_.is_of_tests || has_repeated_ || run.has_failed() || run.is_given_up() ||
+  if (!plan_.has_costly_runs || has_repeated_ || run.has_failed() || run.is_given_up() ||
       run.coverage.skip_reason)
     return;
-  if (!cheapest_ || (plan_.lasts_us ? run.took_us < cheapest_->result.took_us
-                                    : run.cost() < cheapest_->result.cost()))
+  if (!cheapest_ || (plan_.lasts_us && plan_.is_of_tests ? run.took_us < cheapest_->result.took_us
+                                                         : run.cost() < cheapest_->result.cost()))
     cheapest_ = {planned, run};
 }
 
@@ -170,6 +182,8 @@ void Sweeper::repeat_cheapest_run() {
   } catch (const CannotRun&) {  // the next round meets it again
   }
   if (Supervisor::calls_off() || !tally_.add_repeated(planned, run)) return;
+  if (!options_.keep_going && fails(run))
+    for (std::size_t i = 0; i < scenarios_.size(); ++i) schedule_.drop(i);
   if (options_.checkpoint) options_.checkpoint(so_far());
 }
 
@@ -192,7 +206,7 @@ void Sweeper::expect(const std::vector<PlannedRun>& round) const {
   std::vector<RunOrder> orders;
   for (const PlannedRun& run : round) orders.push_back(order_for(run));
   for (const PlannedRun& run : schedule_.likely_after(round, kGuessesPerJob * jobs))
-    orders.push_back(order_for(run));
+    if (!is_unfitted(run.scenario)) orders.push_back(order_for(run));
   kind_.warm_workers().expect(orders, options_.jobs);
 }
 
@@ -293,7 +307,14 @@ reports::SweepResult Sweeper::run(const std::function<std::int64_t()>& reserve_u
     const std::vector<PlannedRun> round = schedule_.next_round(elapsed_us());
     if (round.empty()) break;
     total = schedule_.runs_left() == 0 ? 0 : tally_.runs() + schedule_.runs_left();
-    if (const auto limit_us = schedule_.limit_of_suites(round, elapsed_us())) {
+    const std::size_t first = round.front().scenario;
+    if (is_unfitted(first)) {
+      fit_late_scenario();
+      if (!is_swarm(scenarios_[first])) {  // see LateScenario
+        make_runs({{first, scenarios_[first].seed}}, options_.jobs, take);
+        schedule_.drop(first);
+      }
+    } else if (const auto limit_us = schedule_.limit_of_suites(round, elapsed_us())) {
       run_suites_first(round, *limit_us, take);
     } else {
       expect(round);

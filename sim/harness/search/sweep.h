@@ -3,8 +3,9 @@
 // Without a time limit the result depends on nothing but scenarios, plan and code: not on the
 // number of jobs, and not on the machine. Only its times do.
 //
-// A user's test may be very slow, so no run is repeated to check determinism until each test has
-// run. Then the cheapest run is, or at the end if the time has not sufficed for all.
+// A run of programs or of a user's test may be very slow, so none is repeated to check determinism
+// until each scenario has run. Then the cheapest run is, or at the end if the time has not sufficed
+// for all.
 #pragma once
 
 #include <cstdint>
@@ -54,8 +55,8 @@ class Sweeper {
  public:
   Sweeper(const NodeKind& kind, const std::vector<Scenario>& scenarios,
           const SweepOptions& options);
-  // One that continues after start_sweep().
-  Sweeper(const NodeKind& kind, const SweepStart& start, const SweepOptions& options);
+  // One that continues after start_sweep(). It fits the late scenario when that is due.
+  Sweeper(const NodeKind& kind, SweepStart& start, const SweepOptions& options);
 
   // Takes over the runs of an interrupted sweep, after it has repeated some of them. Returns
   // why it does not; empty if it does. Call it before run().
@@ -76,6 +77,9 @@ class Sweeper {
  private:
   using Take = std::function<bool(const PlannedRun&, const RunResult&)>;  // false ends the round
 
+  Sweeper(const NodeKind& kind, const std::vector<Scenario>& scenarios, const SweepOptions& options,
+          SweepStart* start);
+
   RunOrder order_for(const PlannedRun& run) const;
   void expect(const std::vector<PlannedRun>& round) const;
   void make_runs(const std::vector<PlannedRun>& runs, const Jobs& jobs, const Take& take);
@@ -84,6 +88,8 @@ class Sweeper {
   bool repeats(reports::SweepResult& earlier) const;
   void take_first_runs();
   void take_failed_trial();
+  bool is_unfitted(std::size_t scenario) const { return start_ && start_->late == scenario; }
+  void fit_late_scenario();
   void note_if_cheapest(const PlannedRun& planned, const RunResult& run);
   void repeat_cheapest_run();
   bool is_checkpoint_due(bool is_news, Pace& pace);
@@ -93,7 +99,7 @@ class Sweeper {
   const NodeKind& kind_;
   const std::vector<Scenario>& scenarios_;
   const SweepOptions& options_;
-  const SweepStart* start_ = nullptr;
+  SweepStart* start_;
   SweepPlan plan_;
   Schedule schedule_;
   Tally tally_;

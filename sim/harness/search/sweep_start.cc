@@ -13,22 +13,21 @@ namespace quorate::sim {
 
 namespace {
 
-// Inserts each scenario at its place among the kind's.
-void add_defaults(const NodeKind& kind, const std::vector<std::string>& names, SweepStart& start) {
+// Inserts the scenario at its place among the kind's, and returns its index.
+std::size_t add_default(const NodeKind& kind, const std::string& name, SweepStart& start) {
   const std::vector<NamedScenario> all = kind.scenarios();
-  const auto rank = [&all](const std::string& name) {
-    return std::ranges::find(all, name, &NamedScenario::name);
+  const auto rank = [&all](const std::string& of) {
+    return std::ranges::find(all, of, &NamedScenario::name);
   };
-  for (const std::string& name : names) {
-    const auto before = std::ranges::count_if(
-        start.scenarios, [&](const Scenario& one) { return rank(one.file) < rank(name); });
-    start.scenarios.insert(start.scenarios.begin() + before, unfitted_scenario(kind, name));
-    const auto shift = [before](std::size_t& index) {
-      if (std::cmp_greater_equal(index, before)) ++index;
-    };
-    for (SweepStart::Run& run : start.runs) shift(run.planned.scenario);
-    if (start.tour) shift(*start.tour);
-  }
+  const auto before = std::ranges::count_if(
+      start.scenarios, [&](const Scenario& one) { return rank(one.file) < rank(name); });
+  start.scenarios.insert(start.scenarios.begin() + before, unfitted_scenario(kind, name));
+  const auto shift = [before](std::size_t& index) {
+    if (std::cmp_greater_equal(index, before)) ++index;
+  };
+  for (SweepStart::Run& run : start.runs) shift(run.planned.scenario);
+  if (start.tour) shift(*start.tour);
+  return static_cast<std::size_t>(before);
 }
 
 std::vector<PlannedRun> runs_before_sites(const std::vector<Scenario>& scenarios, SweepPlan plan) {
@@ -52,6 +51,7 @@ void make_first_runs(const NodeKind& kind, const SweepOptions& options, Tours& t
                         ? RunOrder{start.scenarios[early[nth].scenario], early[nth].seed}
                         : tours.order(nth - early.size(), counts_tours);
     if (!options.keep_going) next.options.finds_cause_of_loss = false;  // its story will
+    next.options.checks_repeats = next.options.checks_repeats && RepeatSample::has_seed(next.seed);
     return next;
   };
   const auto take = [&](std::size_t nth, const RunResult& run) {
@@ -97,8 +97,8 @@ void find_sites(const NodeKind& kind, bool is_default, const SweepOptions& optio
     Tours tours(*plan);
     make_first_runs(kind, options, tours, start);
     if (start.is_all) return;
-    const std::vector<std::string> further = kind.learn(tours);
-    if (is_default) add_defaults(kind, further, start);
+    for (const std::string& further : kind.learn(tours))
+      if (is_default) add_default(kind, further, start);
   }
   for (Scenario& scenario : start.scenarios) kind.fit(scenario);
 }
@@ -125,6 +125,8 @@ SweepStart start_sweep(const NodeKind& kind, std::vector<Scenario> scenarios, bo
   // A user who names scenarios also wants to know what those show.
   start.is_all = start.prepared.failed_trial && is_default && !options.keep_going;
   if (!start.is_all) find_sites(kind, is_default, options, start);
+  if (start.prepared.late && is_default && !start.is_all)
+    start.late = add_default(kind, start.prepared.late->name, start);
   add_failed_trial(kind, options, start);
   return start;
 }

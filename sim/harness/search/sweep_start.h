@@ -4,6 +4,8 @@
 // (tours.h). The tours run in one batch with the runs scheduled before any such scenario, so they
 // do not delay an early failure.
 //
+// No run of the start is repeated to check determinism, except by its seed (sweep.h).
+//
 // A trial or a tour that fails counts as a run of the sweep, whichever scenarios were named.
 #pragma once
 
@@ -28,6 +30,8 @@ struct SweepStart {
   std::vector<Scenario> scenarios = {};
   // The index of the tours' scenario; all its runs are in `runs`.
   std::optional<std::size_t> tour = {};
+  // The index of Prepared::late, until the sweep has fitted that scenario.
+  std::optional<std::size_t> late = {};
   // A trial or a tour that counts only because it has failed. Its scenario gets no other run.
   std::optional<Run> trial = {};
   std::vector<Run> runs = {};  // the runs already made, which count for the sweep

@@ -31,7 +31,7 @@ struct Offers {
   std::int64_t slowness_percent = 100;  // the nodes' failover time, relative to the swarms'
   bool may_keep_cache =
       true;  // with `has_files`: a restart after a failed sync need not be a reboot
-  // The next five fields are set by NodeKind::fit(), in Scenario::offers but not in a Role.
+  // The next six fields are set by NodeKind::fit(), in Scenario::offers but not in a Role.
   std::int64_t most_value_bytes = INT64_MAX;
   NodeSet applying_nodes = 0;  // those that report new entries in a run without faults
   // By a name that the kind gives to the size and the settings of a cluster.

@@ -22,6 +22,9 @@
 #include "sim/linux/kernel/trapped_instructions.h"
 #include "sim/linux/scheduler/runaways.h"
 #include "sim/linux/scheduler/scheduler.h"
+#include "sim/support/workers/call_site.h"
+#include "sim/support/workers/late_set_up.h"
+#include "sim/support/workers/wall_clock.h"
 
 namespace quorate::sim::program {
 
@@ -433,7 +436,9 @@ const Launcher::Prepared& Launcher::image_for(const Recipe& recipe, const Origin
         if (one.lookups.are_same_on(recipe.machine.disk) &&
             one.imports.is_same_on(recipe.machine.disk))
           return one;
+  const std::int64_t before_us = cpu_us();
   Prepared made = prepare(recipe);
+  if (!call_site->is_in_set_up) late_set_up_us() += cpu_us() - before_us;
   std::list<Prepared>& kept = prepared_[key(made.knows_host_name)];
   kept.push_back(std::move(made));
   return kept.back();

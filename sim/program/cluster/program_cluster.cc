@@ -384,7 +384,8 @@ void ProgramCluster::add_what_was_left_out(std::vector<std::string>& to) const {
   const std::int64_t longest = run().scenario->offers.most_value_bytes;
   add(longest < system.longest_value(),
       "values of more than " + reports::counted(longest, "byte") +
-          ": longer ones fail even without faults; see max_value_bytes");
+          ": longer ones fail even without faults (see max_value_bytes), or are slow, and left to "
+          "the swarm `long_values`");
   for (const TextsByName& other : combinations_of(system.choices))
     add(other != system.chosen, "the settings " + words_of_choice(other));
   add(count_combinations(system.choices) > kMostCombinations,

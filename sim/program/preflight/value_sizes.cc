@@ -8,6 +8,7 @@
 #include "sim/harness/run/runs.h"
 #include "sim/harness/world/cannot_run.h"
 #include "sim/program/output/assertions.h"
+#include "sim/program/system/value_costs.h"
 
 namespace quorate::sim::program {
 
@@ -44,12 +45,19 @@ class ValueTrials {
     calm_.file = "a trial of large values";  // for the line of progress
   }
 
-  ValueSizes make() try {
+  ValueSizes make(Trials trials) try {
     sizes_.longest = std::min(sizes_.longest, system_.longest_value());
-    for (const std::int64_t step : {std::int64_t{1000}, kLargeValueBytes, INT64_MAX}) {
+    if (sizes_.longest == system_.longest_value()) return sizes_;
+    const std::int64_t shortest = sizes_.longest;
+    plain_ = run_with(1);
+    ValueCosts costs(calm_.workload.writes.max, plain_.cost());
+    bool has_untried = false;
+    for (const std::int64_t step : {ValueSizes::kFirstTrialBytes, kLargeValueBytes, INT64_MAX}) {
       const std::int64_t bytes = std::min(step, system_.longest_value());
       if (bytes == sizes_.longest) break;
       const std::int64_t tried = with_margin(bytes);
+      has_untried = trials == Trials::quick && !costs.is_trial_quick(tried);
+      if (has_untried) break;
       const RunResult run = run_with(tried);
       if (!works(run)) {
         judge(run, tried);
@@ -57,7 +65,15 @@ class ValueTrials {
       }
       if (bytes > kLargeValueBytes && !is_read_back(run)) break;
       sizes_.longest = bytes;
+      costs.add(tried, run.cost());
     }
+    // After a crash the swarms have to show it, whatever that costs.
+    const bool has_crash = sizes_.failure && sizes_.failure->working < sizes_.longest;
+    if (has_untried || (!costs.are_cheap() && !has_crash))
+      sizes_.limit = {
+          std::max(shortest, costs.cheap_bytes()),
+          costs.work_of_late_start(has_untried ? system_.longest_value() : sizes_.longest),
+          has_untried};
     return sizes_;
   } catch (const CannotRun&) {
     sizes_.have_verdicts = false;  // the next run says why
@@ -89,11 +105,10 @@ class ValueTrials {
 
   // After a wrong answer the swarms keep to shorter values, so that it hides no other bug.
   void judge(const RunResult& run, std::int64_t bytes) {
-    const RunResult plain = run_with(1);
     const bool crashes =
-        (has_crashed(run) && !has_crashed(plain)) || has_further_excuse(run, plain);
+        (has_crashed(run) && !has_crashed(plain_)) || has_further_excuse(run, plain_);
     if (crashes) sizes_.longest = system_.longest_value();
-    if (crashes || (fails_beyond_refusal(run) && !plain.has_ended_by_failure()))
+    if (crashes || (fails_beyond_refusal(run) && !plain_.has_ended_by_failure()))
       sizes_.failure = {bytes, working_size_below(bytes), calm_.seed, fails_beyond_refusal(run)};
   }
 
@@ -109,13 +124,25 @@ class ValueTrials {
   const NodeKind& kind_;
   const System& system_;
   Scenario calm_;
+  RunResult plain_;  // with values of one byte
   ValueSizes sizes_;
 };
 
 }  // namespace
 
-ValueSizes try_value_sizes(const NodeKind& kind, const System& system, Scenario calm) {
-  return ValueTrials(kind, system, std::move(calm)).make();
+void ValueSizes::add(const ValueSizes& other) {
+  longest = std::min(longest, other.longest);
+  if (!failure) failure = other.failure;
+  have_verdicts = have_verdicts && other.have_verdicts;
+  if (limit && other.limit)
+    limit = {std::min(limit->bytes, other.limit->bytes), limit->late_work + other.limit->late_work,
+             limit->has_untried || other.limit->has_untried};
+  if (!limit) limit = other.limit;
+}
+
+ValueSizes try_value_sizes(const NodeKind& kind, const System& system, Scenario calm,
+                           Trials trials) {
+  return ValueTrials(kind, system, std::move(calm)).make(trials);
 }
 
 void set_trial_values(const System& system, std::int64_t bytes, Scenario& calm) {

@@ -5,6 +5,7 @@
 // built-in client's read of a confirmed value.
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
 #include <optional>
 
@@ -21,13 +22,30 @@ struct ValueSizes {
     bool is_violation = false;  // otherwise it is a crash that `restarts` excuses
   };
 
+  // If long values are dear (value_costs.h).
+  struct Limit {
+    std::int64_t bytes = 0;       // the longest value of all swarms but `long_values`
+    std::uint64_t late_work = 0;  // see LateScenario::work
+    bool has_untried = false;     // values beyond `longest` may work, but their trial is slow
+  };
+
+  static constexpr std::int64_t kFirstTrialBytes = 1000;
+
+  // Keeps the stricter of both results, for another combination of settings.
+  void add(const ValueSizes& other);
+  std::int64_t longest_cheap() const { return limit ? std::min(limit->bytes, longest) : longest; }
+
   std::int64_t longest = 16;  // the longest value that swarms may draw
   std::optional<Failure> failure = {};
   bool have_verdicts = true;  // false: a trial has met a limit, or was interrupted
+  std::optional<Limit> limit = {};
 };
 
+enum class Trials : std::uint8_t { quick, all };
+
 // Runs `calm` with ever longer values, up to System::longest_value().
-ValueSizes try_value_sizes(const NodeKind& kind, const System& system, Scenario calm);
+ValueSizes try_value_sizes(const NodeKind& kind, const System& system, Scenario calm,
+                           Trials trials);
 
 // Makes `calm` the trial of that size. It includes a `cas` if the system has one, since such a
 // request has two values.

@@ -6,7 +6,7 @@ system_sources = files(
   'left_out_faults.cc', 'log_pattern.cc',
   'placeholders.cc', 'program_format.cc', 'role_files.cc', 'role_reader.cc', 'scaled_swarms.cc',
   'secrets_reader.cc', 'shell_line.cc', 'system.cc', 'system_keys.cc', 'system_reader.cc',
-  'system_secrets.cc')
+  'system_secrets.cc', 'value_costs.cc')
 
 configure_file(input: 'shipped_roles.h.in', output: 'shipped_roles.h',
   configuration: {'postgresql': fs.read('roles/postgresql.json'),

@@ -8,6 +8,7 @@
 #include "sim/harness/fault/plan.h"
 #include "sim/harness/fault/variations.h"
 #include "sim/harness/scenario/scenario_json.h"
+#include "sim/program/system/value_costs.h"
 #include "sim/support/json/json_text.h"
 
 namespace quorate::sim::program::scaled_swarms_test {
@@ -122,6 +123,24 @@ TEST_CASE("scaled swarms: some values exceed 64 KiB, or are as long as the syste
   CHECK(longest_with(R"("nodes": 1, "max_value_bytes": 65536)") == 65'536);
   CHECK(longest_with(R"("max_value_bytes": 131072)") == 131'072);
   CHECK(longest_with(R"("max_value_bytes": 100)") == 100);
+}
+
+TEST_CASE("scaled swarms: a mean run writes about as many long values as their cost assumes") {
+  const DefaultSweep sweep(R"("nodes": 3)");
+  std::int64_t runs = 0, values = 0, bytes = 0;
+  for (const auto& [name, swarm] : sweep.swarms)
+    sweep.for_each_plan(name, [&](const Scenario&, const Plan& plan) {
+      runs += swarm.shares;
+      if (plan.value_bytes < 100) return;
+      values += swarm.shares * plan.writes;
+      bytes += swarm.shares * plan.writes * static_cast<std::int64_t>(plan.value_bytes);
+    });
+  const auto is_near = [](std::int64_t real, std::int64_t assumed) {
+    CAPTURE(real);
+    CHECK((3 * real > 2 * assumed && 3 * real < 4 * assumed));
+  };
+  is_near(values / runs, ValueCosts::kLongValuesPerRun);
+  is_near(bytes / runs, ValueCosts::kBytesPerRun);
 }
 
 }  // namespace quorate::sim::program::scaled_swarms_test
