@@ -1,0 +1,3 @@
+module pullkv
+
+go 1.19
