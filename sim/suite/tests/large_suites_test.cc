@@ -181,7 +181,7 @@ TEST_CASE_FIXTURE(LargeSuite, "large suites: the run that lists Node's tests is 
   const auto failures_with = [this](Shard shard) {
     const SweepOptions options{
         .plan = {.last_seed = 0, .shard = shard}, .jobs = {1}, .keep_going = true, .progress = {}};
-    const SweepStart start = start_sweep(kind, default_scenarios(kind), true, options);
+    SweepStart start = start_sweep(kind, default_scenarios(kind), true, options);
     std::string text;
     for (const reports::SweptScenario& test : Sweeper(kind, start, options).run().scenarios)
       text += std::to_string(test.violations) + '/' + std::to_string(test.runs) + ' ';
