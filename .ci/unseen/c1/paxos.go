@@ -17,6 +17,7 @@ const (
 	snapshotTimeout = 5 * time.Second
 	snapshotEvery   = 200
 	maxBatch        = 64
+	minBatchBytes   = 1 << 14
 	maxBatchBytes   = 1 << 20
 )
 
@@ -380,6 +381,10 @@ func (n *Node) campaign() {
 
 // replicate keeps one follower up to date for as long as r lasts.
 func (n *Node) replicate(r *reign, id int, f *follower) {
+	batchBytes := maxBatchBytes
+	if !bugBatchTimeout {
+		batchBytes = minBatchBytes
+	}
 	for {
 		n.mu.Lock()
 		if n.reign != r {
@@ -394,7 +399,7 @@ func (n *Node) replicate(r *reign, id int, f *follower) {
 			req.Snapshot, timeout = n.snapshot(), snapshotTimeout
 		default:
 			size := 0
-			for slot := f.next; slot <= r.last && len(req.Entries) < maxBatch && size < maxBatchBytes; slot++ {
+			for slot := f.next; slot <= r.last && len(req.Entries) < maxBatch && size < batchBytes; slot++ {
 				cmd := n.entries[slot].Cmd
 				req.Entries = append(req.Entries, Entry{slot, r.ballot, cmd})
 				size += len(cmd.Value)
@@ -403,7 +408,16 @@ func (n *Node) replicate(r *reign, id int, f *follower) {
 		n.mu.Unlock()
 
 		var resp AcceptResp
+		began := time.Now()
 		err := n.call(id, "accept", timeout, req, &resp)
+		if !bugBatchTimeout && len(req.Entries) > 0 {
+			// Send only as much as the link carries within the timeout.
+			if err != nil {
+				batchBytes = minBatchBytes
+			} else if time.Since(began) < rpcTimeout/4 && batchBytes < maxBatchBytes {
+				batchBytes *= 2
+			}
+		}
 
 		n.mu.Lock()
 		f.reachable = err == nil && resp.OK

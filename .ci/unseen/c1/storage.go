@@ -112,6 +112,13 @@ func openStorage(dir string) (*Storage, Snapshot, []Record) {
 		log.Printf("dropping %d bytes of torn log tail", len(data)-off)
 		must(s.wal.Truncate(int64(off)))
 	}
+	if !bugUnsyncedRecovery {
+		// After a failed sync, what was just read may be in the page cache only,
+		// and no further sync writes it.
+		s.replace("wal", data[:off])
+		must(s.wal.Close())
+		s.openWAL()
+	}
 	must(s.wal.Sync())
 	syncDir(dir)
 	return s, snap, records

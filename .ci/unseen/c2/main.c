@@ -47,6 +47,19 @@ constexpr unsigned char PEER_MAGIC = 0xfe;
 
 [[noreturn]] static void die(const char *what) { perror(what); exit(1); }
 
+/* The variable BUGS lists the bugs that are on; see bugs.tsv. */
+static bool bug_ping_livelock;
+
+static bool bug(const char *name) {
+    size_t n = strlen(name);
+    for (const char *p = getenv("BUGS"); p && *p; p += *p == ',') {
+        size_t len = strcspn(p, ",");
+        if (len == n && !memcmp(p, name, n)) return true;
+        p += len;
+    }
+    return false;
+}
+
 static u64 now_ms() {
     struct timespec t;
     clock_gettime(CLOCK_MONOTONIC, &t);
@@ -116,7 +129,7 @@ typedef struct {
     /* as primary: */
     bool known, waiting;
     Stamp at;
-    u64 sent_round, acked_round, sent_at, resend_at, heard_at;
+    u64 sent_round, awaited_round, acked_round, sent_at, resend_at, heard_at;
 } Peer;
 
 typedef struct {
@@ -474,6 +487,7 @@ static void sync_backup(int to) {
         put64(&m, SYNC_STATE);
         encode_state(&m);
     }
+    if (!p->waiting) p->awaited_round = p->sent_round;
     p->waiting = true;
     p->sent_at = now;
     send_to(to, &m);
@@ -513,7 +527,8 @@ static void on_ack(Peer *p, Slice s) {
     p->known = true;
     p->acked_round = round;
     p->heard_at = now_ms();
-    if (round == p->sent_round) p->waiting = false;
+    /* The pings that were sent meanwhile need not be answered first. */
+    if (bug_ping_livelock ? round == p->sent_round : round >= p->awaited_round) p->waiting = false;
 }
 
 static void on_message(Slice s) {
@@ -774,6 +789,7 @@ int main(int argc, char **argv) {
         fprintf(stderr, "usage: %s ID ADDR1:PORT,ADDR2:PORT,... DATA_DIR\n", argv[0]);
         return 2;
     }
+    bug_ping_livelock = bug("ping_livelock");
     self = atoi(argv[1]) - 1;
     for (char *a = strtok(strdup(argv[2]), ","); a; a = strtok(nullptr, ",")) {
         if (nodes == MAX_NODES || !resolve(a, &peers[nodes].addr)) { note("bad address list"); return 2; }

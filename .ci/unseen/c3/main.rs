@@ -8,7 +8,7 @@ use std::io::{self, BufRead, BufReader, Read, Write};
 use std::net::{SocketAddr, TcpListener, TcpStream, ToSocketAddrs};
 use std::path::{Path, PathBuf};
 use std::sync::atomic::{AtomicU64, Ordering::SeqCst};
-use std::sync::{Arc, Condvar, Mutex, mpsc};
+use std::sync::{Arc, Condvar, LazyLock, Mutex, mpsc};
 use std::time::{Duration, Instant};
 use std::{env, process, thread};
 
@@ -22,6 +22,16 @@ const MAX_HEAD: u64 = 8192;
 const MAX_VALUE: usize = 1 << 20;
 const MAX_FRAME: usize = 2 << 20;
 const PEER_MAGIC: u8 = 0xfe;
+/// Leaves some of the usual 1,024 descriptors for the log and the links.
+const MAX_CONNECTIONS: usize = 900;
+
+// The variable BUGS lists the bugs that are on; see bugs.tsv.
+static BUG_FD_EXHAUSTION: LazyLock<bool> = LazyLock::new(|| bug("fd_exhaustion"));
+static BUG_DUELING_PROPOSERS: LazyLock<bool> = LazyLock::new(|| bug("dueling_proposers"));
+
+fn bug(name: &str) -> bool {
+    env::var("BUGS").is_ok_and(|list| list.split(',').any(|b| b == name))
+}
 
 fn random() -> u64 {
     RandomState::new().hash_one(0u8)
@@ -438,17 +448,24 @@ impl Node {
     fn change(&self, key: &str, deadline: Instant, f: impl Fn(&mut Register)) -> Result<Register, Unavailable> {
         let _guard = self.lock_key(key, deadline)?;
         let mut backoff_ms = 4;
+        let mut prepare_ms = 0;
         while Instant::now() < deadline {
+            let began = Instant::now();
             let ballot = self.next_ballot(key);
             if let Some(states) = self.states(Message::Prepare(key.into(), ballot))
                 && let Some((_, mut register)) = states.into_iter().max_by_key(|s| s.0)
             {
+                prepare_ms = began.elapsed().as_millis() as u64;
                 f(&mut register);
                 if self.quorum(Message::Accept(key.into(), ballot, register.clone())).is_some() {
                     return Ok(register);
                 }
             }
-            thread::sleep(Duration::from_millis(1 + random() % backoff_ms));
+            // A rival needs two phases, each about as long as our prepare.
+            let window_ms = if *BUG_DUELING_PROPOSERS { backoff_ms } else { backoff_ms.max(6 * prepare_ms) };
+            let pause = Duration::from_millis(1 + random() % window_ms);
+            let left = deadline.saturating_duration_since(Instant::now());
+            thread::sleep(if *BUG_DUELING_PROPOSERS { pause } else { pause.min(left) });
             backoff_ms = (backoff_ms * 2).min(128);
         }
         Err(Unavailable)
@@ -591,6 +608,10 @@ fn main() {
             thread::sleep(Duration::from_millis(10));
             continue;
         };
+        // Each connection's thread holds one reference.
+        if !*BUG_FD_EXHAUSTION && Arc::strong_count(&node) > MAX_CONNECTIONS {
+            continue;
+        }
         let node = node.clone();
         let _ = thread::Builder::new().spawn(move || serve(&node, &stream));
     }

@@ -13,15 +13,18 @@
 
 #include <algorithm>
 #include <array>
+#include <atomic>
 #include <charconv>
 #include <chrono>
 #include <condition_variable>
 #include <csignal>
 #include <cstdint>
+#include <cstdlib>
 #include <cstring>
 #include <deque>
 #include <filesystem>
 #include <format>
+#include <functional>
 #include <map>
 #include <mutex>
 #include <optional>
@@ -52,6 +55,17 @@ constexpr u64 kSnapshotEvery = 200;
 constexpr size_t kMaxBatchBytes = 1 << 20;
 constexpr size_t kMaxValue = 1 << 20;
 constexpr size_t kMaxBody = 1 << 30;
+constexpr size_t kLargeMessage = 1 << 16;
+constexpr int kMaxRequests = 200;
+
+// BUGS is a comma-separated list of the original bugs that are switched on.
+static bool bug(string_view name) {
+    const char* list = std::getenv("BUGS");
+    return list && std::format(",{},", list).contains(std::format(",{},", name));
+}
+static const bool kBugParentUnsynced = bug("parent_unsynced");
+static const bool kBugSilentTransfer = bug("silent_transfer");
+static const bool kBugRequestPileup = bug("request_pileup");
 
 [[noreturn]] static void die(const string& what) {
     std::println(stderr, "fatal: {} (errno: {})", what, std::strerror(errno));
@@ -240,7 +254,8 @@ public:
 
     bool send(string_view data) { return writeAll(fd_, data); }
 
-    optional<Message> receive() {
+    // progress gets the first line and the body so far, while more of it is awaited.
+    optional<Message> receive(const std::function<void(string_view, string_view)>& progress = {}) {
         Message m;
         auto line = readLine();
         if (!line) return {};
@@ -256,8 +271,10 @@ public:
         if (m.headers["expect"] == "100-continue") send("HTTP/1.1 100 Continue\r\n\r\n");
         auto len = m.headers.contains("content-length") ? parseNum(m.headers["content-length"]) : 0;
         if (!len || *len > kMaxBody) return {};
-        while (buf_.size() < *len)
+        while (buf_.size() < *len) {
+            if (progress) progress(m.firstLine, buf_);
             if (!fill()) return {};
+        }
         m.body = buf_.substr(0, *len);
         buf_.erase(0, *len);
         return m;
@@ -326,7 +343,25 @@ public:
         std::thread([this] { tickLoop(); }).detach();
     }
 
+    // Heartbeats queue behind a long message, so its bytes count as heartbeats.
+    void onPartial(string_view line, string_view body) {
+        if (kBugSilentTransfer || body.size() < 16) return;
+        if (!line.starts_with("POST /raft/append ") && !line.starts_with("POST /raft/snapshot ")) return;
+        Reader r{body};
+        u64 term = r.num(), from = r.num();
+        Lock lock(mu_);
+        acceptLeader(term, from);
+    }
+
     Response handle(const string& method, const string& path, const string& body) {
+        // A waiting request holds descriptors, and the disk code must not run out of them.
+        bool waits = method != "POST" || path == "/raft/forward";
+        struct Slot {
+            std::atomic<int>& count;
+            int n;
+            ~Slot() { count -= n; }
+        } slot{requests_, waits};
+        if ((requests_ += slot.n) > kMaxRequests && waits && !kBugRequestPileup) return {503, "busy\n"};
         if (method == "POST") {
             Reader r{body};
             Lock lock(mu_);
@@ -656,7 +691,8 @@ private:
         } else {
             w.num(p.next - 1).num(termAt(p.next - 1)).num(commit_);
             for (u64 i = p.next; i <= lastIndex() && w.out.size() < kMaxBatchBytes; i++) at(i).encode(w);
-            res = rpc(lock, conn, p, "/raft/append", w, kRpcTimeout);
+            bool large = !kBugSilentTransfer && w.out.size() > kLargeMessage;
+            res = rpc(lock, conn, p, "/raft/append", w, large ? kSnapshotTimeout : kRpcTimeout);
         }
         if (!res) return false;
         if (role_ != Role::Leader) return true;
@@ -723,6 +759,7 @@ private:
     const std::vector<Address> addrs_;
     const string dir_;
 
+    std::atomic<int> requests_ = 0;
     std::mutex mu_;
     std::condition_variable cv_;
     std::mt19937_64 rng_{std::random_device{}()};
@@ -743,7 +780,7 @@ private:
 static void serve(Raft& raft, int fd) {
     Conn conn(fd);
     conn.configure(60s);
-    while (auto m = conn.receive()) {
+    while (auto m = conn.receive([&](string_view line, string_view body) { raft.onPartial(line, body); })) {
         const string& line = m->firstLine;
         auto a = line.find(' '), b = line.rfind(' ');
         if (a == b) return;
@@ -778,7 +815,7 @@ int main(int argc, char** argv) {
     u64 id = parseNum(argv[1]).value_or(0);
     if (id < 1 || id > addrs.size()) die("bad node id");
     string dir = argv[3];
-    if (std::filesystem::create_directories(dir)) syncDir(dir + "/..");
+    if (std::filesystem::create_directories(dir) || !kBugParentUnsynced) syncDir(dir + "/..");
 
     Raft raft(id, addrs, dir);
     const Address& self = addrs[id - 1];

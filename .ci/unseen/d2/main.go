@@ -11,6 +11,7 @@ import (
 	"log"
 	"net"
 	"net/http"
+	"net/http/httptrace"
 	"net/url"
 	"os"
 	"path/filepath"
@@ -25,6 +26,14 @@ const (
 	forwardedHeader = "X-Forwarded-By"
 )
 
+// BUGS is a comma-separated list of the original bugs that are switched on.
+func bug(name string) bool { return strings.Contains(","+os.Getenv("BUGS")+",", ","+name+",") }
+
+var (
+	bugFetchDeadline = bug("fetch_deadline")
+	bugStalePool     = bug("stale_pool")
+)
+
 var client = &http.Client{Transport: &http.Transport{
 	DialContext:         (&net.Dialer{Timeout: rpcTimeout}).DialContext,
 	MaxIdleConnsPerHost: 32,
@@ -33,7 +42,26 @@ var client = &http.Client{Transport: &http.Transport{
 
 // call makes one RPC. It must be used without n.mu.
 func (n *Node) call(ctx context.Context, id int, name string, timeout time.Duration, in, out any) error {
-	ctx, cancel := context.WithTimeout(ctx, timeout)
+	var cancel context.CancelFunc
+	var progress func()
+	if fetch, ok := in.(FetchRequest); ok && !bugFetchDeadline {
+		// A long answer may take any time while it keeps arriving, and shows that the leader lives.
+		ctx, cancel = context.WithCancel(ctx)
+		timer := time.AfterFunc(timeout, cancel)
+		defer timer.Stop()
+		received := time.Now()
+		progress = func() {
+			timer.Reset(timeout)
+			if time.Since(received) > 2*fetchMaxWait {
+				n.stillFetching(fetch.Header)
+			}
+		}
+		ctx = httptrace.WithClientTrace(ctx, &httptrace.ClientTrace{
+			GotFirstResponseByte: func() { received = time.Now() },
+		})
+	} else {
+		ctx, cancel = context.WithTimeout(ctx, timeout)
+	}
 	defer cancel()
 	body, err := json.Marshal(in)
 	if err != nil {
@@ -44,7 +72,11 @@ func (n *Node) call(ctx context.Context, id int, name string, timeout time.Durat
 	if err != nil {
 		return err
 	}
-	status, body, err := roundTrip(req)
+	if !bugStalePool {
+		// These RPCs may be repeated, so let the transport retry when a pooled connection is dead.
+		req.Header["Idempotency-Key"] = nil
+	}
+	status, body, err := roundTrip(req, progress)
 	if err != nil {
 		return err
 	}
@@ -54,13 +86,26 @@ func (n *Node) call(ctx context.Context, id int, name string, timeout time.Durat
 	return json.Unmarshal(body, out)
 }
 
-func roundTrip(req *http.Request) (int, []byte, error) {
+type progressReader struct {
+	io.Reader
+	progress func()
+}
+
+func (r progressReader) Read(p []byte) (int, error) {
+	n, err := r.Reader.Read(p)
+	if n > 0 && r.progress != nil {
+		r.progress()
+	}
+	return n, err
+}
+
+func roundTrip(req *http.Request, progress func()) (int, []byte, error) {
 	resp, err := client.Do(req)
 	if err != nil {
 		return 0, nil, err
 	}
 	defer resp.Body.Close()
-	body, err := io.ReadAll(resp.Body)
+	body, err := io.ReadAll(progressReader{resp.Body, progress})
 	return resp.StatusCode, body, err
 }
 
@@ -152,7 +197,7 @@ func (n *Node) forward(ctx context.Context, method, key string, value []byte) (i
 		return http.StatusBadRequest, []byte(err.Error())
 	}
 	req.Header.Set(forwardedHeader, strconv.Itoa(n.id))
-	status, body, err := roundTrip(req)
+	status, body, err := roundTrip(req, nil)
 	if err == nil {
 		return status, body
 	}

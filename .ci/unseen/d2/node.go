@@ -459,6 +459,16 @@ func (n *Node) fetchLoop() {
 	}
 }
 
+// stillFetching notes that a long answer is arriving. It must be used without n.mu.
+func (n *Node) stillFetching(h Header) {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	if n.header() == h {
+		n.lastHeard = time.Now()
+		n.resetTimer()
+	}
+}
+
 func (n *Node) applyFetch(resp FetchResponse) {
 	switch {
 	case resp.Compacted != nil:

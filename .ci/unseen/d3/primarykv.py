@@ -30,6 +30,11 @@ BACKLOG = 100
 MAX_BATCH_BYTES = 1 << 20
 MAX_VALUE = 1 << 20
 MAX_BODY = 1 << 30
+CHUNK = 1 << 16
+MAX_REQUESTS = 200
+
+# The original bugs that are switched on.
+BUGS = frozenset(os.environ.get("BUGS", "").split(","))
 
 NOT_PRIMARY = 421  # nothing was done, so a retry is safe
 NET_ERRORS = (OSError, EOFError, ValueError, asyncio.LimitOverrunError)
@@ -180,7 +185,7 @@ class Store:
 # ------------------------------------------------------------------- HTTP
 
 
-async def read_message(reader, writer):
+async def read_message(reader, writer, progress=None):
     head = await reader.readuntil(b"\r\n\r\n")
     first, *lines = head[:-4].decode("latin-1").split("\r\n")
     headers = {}
@@ -201,7 +206,12 @@ async def read_message(reader, writer):
     size = int(headers.get("content-length", 0))
     if size > MAX_BODY:
         raise ValueError("body too large")
-    return first, headers, await reader.readexactly(size)
+    parts = []
+    while progress and size > CHUNK:
+        parts.append(await reader.readexactly(CHUNK))
+        size -= CHUNK
+        progress(first)
+    return first, headers, b"".join([*parts, await reader.readexactly(size)])
 
 
 class NotSent(OSError):
@@ -232,15 +242,25 @@ class Peer:
         head = f"POST /repl/{name} HTTP/1.1\r\nHost: {self.address}\r\nContent-Length: {len(body)}\r\n\r\n"
         reader, writer = await self._connect()
         try:
-            async with asyncio.timeout(timeout):
-                writer.write(head.encode() + body)
-                await writer.drain()
+            async with asyncio.timeout(timeout) as deadline:
+                data = head.encode() + body
+                if "append_deadline" in BUGS or name == "forward" or len(data) <= CHUNK:
+                    writer.write(data)
+                    await writer.drain()
+                else:  # a long message may take any time while it keeps moving
+                    for start in range(0, len(data), CHUNK):
+                        if not deadline.expired():
+                            deadline.reschedule(asyncio.get_running_loop().time() + RESYNC_TIMEOUT)
+                        writer.write(data[start : start + CHUNK])
+                        await writer.drain()
                 first, _, answer = await read_message(reader, writer)
             if first.split()[1:2] != ["200"]:
                 raise ValueError(first)
             result = json.loads(answer)
         except BaseException:
             writer.transport.abort()
+            while self.idle and "stale_pool" not in BUGS:  # they have probably died with it
+                self.idle.pop()[1].close()
             raise
         if len(self.idle) < 8:
             self.idle.append((reader, writer))
@@ -277,6 +297,7 @@ class Node:
         self.queue = []  # ops waiting for the next group commit
         self.changed = asyncio.Event()
         self.tasks = set()
+        self.requests = 0
         self.reset_timer()
 
     def spawn(self, coro):
@@ -494,6 +515,12 @@ class Node:
             self.reset_timer()
         return {"term": store.term, "last": store.last}
 
+    def on_progress(self, first):
+        """Heartbeats queue behind a long message, so its bytes count as heartbeats."""
+        if "silent_resync" not in BUGS and first.startswith(("POST /repl/append ", "POST /repl/resync ")):
+            self.heard_primary = time.monotonic()
+            self.reset_timer()
+
     def apply_append(self, msg):
         if msg["ops"] and tuple(msg["prev"]) == self.store.last:
             self.store.append(msg["ops"])
@@ -525,13 +552,23 @@ class Node:
             await asyncio.sleep(0.05)
         return 503, "no primary\n"
 
+    async def limited(self, handler, *args):
+        """A waiting request holds descriptors, and the store must not run out of them."""
+        if self.requests >= MAX_REQUESTS and "request_pileup" not in BUGS:
+            return 503, "busy\n"
+        self.requests += 1
+        try:
+            return await handler(*args)
+        finally:
+            self.requests -= 1
+
     async def dispatch(self, method, path, body):
         if method in ("GET", "PUT"):
             if len(path) < 2:
                 return 400, "missing key\n"
             if len(body) > MAX_VALUE:
                 return 413, "value too large\n"
-            return await self.route(path[1:], body.decode("latin-1") if method == "PUT" else None)
+            return await self.limited(self.route, path[1:], body.decode("latin-1") if method == "PUT" else None)
         match method, path:
             case "POST", "/repl/vote":
                 reply = self.on_vote(json.loads(body))
@@ -541,7 +578,7 @@ class Node:
                 reply = self.on_replication(json.loads(body), self.apply_resync)
             case "POST", "/repl/forward":
                 key, value = json.loads(body)
-                reply = await self.execute(key, value, REQUEST_TIMEOUT)
+                reply = await self.limited(self.execute, key, value, REQUEST_TIMEOUT)
             case _:
                 return 405, ""
         return 200, json.dumps(reply)
@@ -551,7 +588,7 @@ class Node:
             last = False
             while not last:
                 async with asyncio.timeout(120):
-                    first, headers, body = await read_message(reader, writer)
+                    first, headers, body = await read_message(reader, writer, self.on_progress)
                 method, path, version = first.split()
                 status, text = await self.dispatch(method, path, body)
                 last = headers.get("connection") == "close" or version == "HTTP/1.0"
