@@ -26,9 +26,6 @@ namespace quorate::sim::program {
 
 namespace {
 
-// Searches of the disks for a written value that may all fail, before holds() gives up.
-constexpr int kSearchesPerNode = 8;
-
 // To parse, sum and copy this many bytes of a message costs a program about as much as one call.
 constexpr std::uint64_t kBytesPerCall = 256;
 
@@ -71,7 +68,7 @@ std::string wrong_address(Kernel& kernel, const Endpoint& asked) {
 
 Machines& SimulatedCluster::make_machines(MachineEvents& events) {
   simulated_.reset();
-  searches_left_ = kSearchesPerNode * static_cast<int>(run().plan->world.nodes);
+  copies_ = ValueCopies(run().plan->world.nodes);
   const std::uint64_t seed = run().plan->world.seed - run().scenario->salt;
   const std::int64_t number = warm_up_for(*run().scenario, seed);
   WarmUps& warm_ups = warm_ups_(run());
@@ -111,22 +108,9 @@ void SimulatedCluster::forked() {
 
 // ---- faults
 
-// If the first searches find nothing, the program stores values in another form. To give up then
-// saves a tenth of a sweep of PostgreSQL.
 Servers::Copy SimulatedCluster::holds(const World& /*world*/, NodeId node,
                                       std::string_view bytes) const {
-  const FileSystem& disk = simulated_->kernel().machines.at(node.value()).disk;
-  Copy best = Copy::none;
-  if (--searches_left_ < 0) return best;
-  for (InodeId id = disk.end(); best != Copy::durable && id-- > FileSystem::kRoot;) {
-    const Inode& file = disk.at(id);
-    if (file.durable_data.has_in_a_page(bytes))
-      best = Copy::durable;
-    else if (!file.unsynced.empty() && file.data.has_in_a_page(bytes))
-      best = Copy::unsynced;
-  }
-  if (best != Copy::none) searches_left_ = std::numeric_limits<int>::max();
-  return best;
+  return copies_.on(simulated_->kernel().machines.at(node.value()).disk, bytes);
 }
 
 // ---- reports

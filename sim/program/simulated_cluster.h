@@ -8,6 +8,7 @@
 #include "sim/program/cluster/program_cluster.h"
 #include "sim/program/program_kind.h"
 #include "sim/program/simulated/simulated_machines.h"
+#include "sim/program/simulated/value_copies.h"
 #include "sim/program/simulated/warm_ups.h"
 
 namespace quorate::sim::program {
@@ -61,7 +62,7 @@ class SimulatedCluster final : public ProgramCluster, MachineAccess {
   std::unique_ptr<SimulatedMachines> simulated_;
   // The CountingLoops that earlier attempts at this run have thrown.
   std::map<std::uint64_t, Address> counting_loops_;
-  mutable int searches_left_ = 0;  // see holds()
+  mutable ValueCopies copies_;
 };
 
 }  // namespace quorate::sim::program

@@ -17,12 +17,6 @@ void Contents::read(std::uint64_t offset, std::span<char> to) const {
   }
 }
 
-bool Contents::has_in_a_page(std::string_view bytes) const {
-  return std::any_of(pages_.rbegin(), pages_.rend(), [bytes](const auto& page) {
-    return ::memmem(page.second->data(), kPage, bytes.data(), bytes.size()) != nullptr;
-  });
-}
-
 Contents::Page* Contents::own_page(std::uint64_t start, bool makes) {
   auto found = pages_.find(start);
   if (found == pages_.end() && !makes) return nullptr;

@@ -20,8 +20,6 @@ class Contents {
 
   // Requires that the whole range lies within the file.
   void read(std::uint64_t offset, std::span<char> to) const;
-  // Returns whether a single page contains `bytes`. Misses a match that spans two pages.
-  bool has_in_a_page(std::string_view bytes) const;
   // Makes the file longer if necessary.
   void write(std::uint64_t offset, std::string_view bytes);
   // Like write(), but shares each whole page that `twin` has at the same offset.

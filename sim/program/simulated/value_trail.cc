@@ -10,7 +10,6 @@ namespace quorate::sim::program {
 
 namespace {
 
-constexpr std::size_t kLongestSought = 32;  // bytes; a value begins with its name
 constexpr std::string_view kNotSynced = ", not synced";
 
 reports::Clue of_node(const std::string& name, reports::Clue event) {
@@ -25,8 +24,10 @@ bool is_torn(const Contents& contents, std::uint64_t offset, std::string_view va
   std::string bytes(std::min<std::uint64_t>(value.size() + kLeastHole, contents.size() - offset),
                     0);
   contents.read(offset, bytes);
-  const auto same =
-      static_cast<std::size_t>(std::ranges::mismatch(bytes, value).in1 - bytes.begin());
+  const bool is_plain = bytes.starts_with(value.substr(0, StoredText::kLongest));
+  const auto same = static_cast<std::size_t>(
+      (is_plain ? std::ranges::mismatch(bytes, value).in1 : std::ranges::find(bytes, '\0')) -
+      bytes.begin());
   return same < value.size() &&
          std::string_view(bytes).substr(same, kLeastHole).find_first_not_of('\0') == bytes.npos;
 }
@@ -51,16 +52,19 @@ const char* words_for(LossCause cause) {
 }
 
 ValueTrail::ValueTrail(const std::string& value, const System& system)
-    : roles_(system.roles), value_(value.substr(0, kLongestSought)), whole_value_(value) {
+    : roles_(system.roles), value_(value.substr(0, StoredText::kLongest)), whole_value_(value) {
   is_written_ = LinePattern(system.follow).is_in(value);  // no request tells of such a text
-  if (is_written_ || !system.has_registers()) text_.emplace(value);
+  if (is_written_ || !system.has_registers())
+    text_.emplace(value);
+  else
+    for (const Encoding encoding : kEncodings) encodings_.emplace_back(value, encoding);
 }
 
 void ValueTrail::hear_of(Party client, const Request& request) {
   writers_.erase(client);
   if (!request.has_value()) return;
   const std::string& written = request.value;  // of a register, or else the words of the request
-  const std::string_view begin = std::string_view(written).substr(0, kLongestSought);
+  const std::string_view begin = std::string_view(written).substr(0, StoredText::kLongest);
   if (text_ ? text_->find_in(written).has_value() : begin == value_) {
     is_written_ = true;
     writers_.insert(client);
@@ -71,9 +75,8 @@ void ValueTrail::hear_of(Party client, const Request& request) {
 
 std::optional<std::uint64_t> ValueTrail::find(std::string_view bytes) const {
   if (text_) return text_->find_in(bytes);
-  for (std::size_t at = 0; (at = bytes.find(value_, at)) != bytes.npos; ++at)
-    if (at + value_.size() == bytes.size() || !next_bytes_.contains(bytes[at + value_.size()]))
-      return at;
+  for (const StoredText& stored : encodings_)
+    if (const std::optional<std::size_t> at = stored.find_in(bytes, next_bytes_)) return at;
   return {};
 }
 

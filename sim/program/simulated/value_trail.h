@@ -1,7 +1,7 @@
 // Follows one value over the nodes' disks, for the report of a write that a read has missed: where
 // the value was, whether it was synced, and what removed it.
 //
-// It looks for the value's bytes, so it does not see one that is stored compressed or encoded.
+// It looks for the value's bytes (stored_text.h), so it does not see one that is compressed.
 //
 // A value is lost with the rename of its file, although its bytes stay in the temporary file. What
 // happens to those is told, but is not the cause.
@@ -23,6 +23,7 @@
 #include "sim/harness/workload/request.h"
 #include "sim/linux/kernel/kernel.h"
 #include "sim/program/simulated/page_search.h"
+#include "sim/program/simulated/stored_text.h"
 #include "sim/program/system/system.h"
 
 namespace quorate::sim::program {
@@ -114,6 +115,7 @@ class ValueTrail {
   std::string value_;
   std::string whole_value_;
   std::optional<SoughtText> text_;  // nothing for the value of a register
+  std::vector<StoredText> encodings_;  // only for that
   bool is_written_ = false, is_confirmed_ = false;
   std::set<Party> writers_;  // the clients whose last try writes the value
   std::uint64_t times_gone_ = 0;

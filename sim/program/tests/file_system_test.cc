@@ -284,10 +284,11 @@ TEST_CASE("file system: a sync looks for stores only if a mapping has been writa
   TwoFiles disk;
   disk.mirror(disk.file).write(0, std::string(kSector, 'c'));
   disk.fsync(disk.file);
-  CHECK_FALSE(disk.at(disk.file).data.has_in_a_page("c"));
+  const auto first_byte = [&] { return disk.at(disk.file).data.pages().at(0)->front(); };
+  CHECK(first_byte() != 'c');
   disk.edit(disk.file).may_have_stores = true;
   disk.fsync(disk.file);
-  CHECK(disk.at(disk.file).data.has_in_a_page("c"));
+  CHECK(first_byte() == 'c');
 }
 
 TEST_CASE("file system: on ext4 a file that was emptied is written out when it is closed") {
