@@ -45,6 +45,13 @@ bool needs_facts_on_nodes(const Scenario& scenario) {
   return extras_of(scenario).checks_each_node && scenario.file != kServingTrial;
 }
 
+bool may_aim_at_guessed_leader(const System& system, const Scenario& scenario) {
+  return system.has_client() &&
+         !system.settings_of(first_of(system.asked_role().nodes)).announces_lead() &&
+         !(scenario.faults.empty() && scenario.random_faults.faults.empty() &&
+           scenario.random_faults.episode == Episode::none && scenario.variations.empty());
+}
+
 std::string in_ms_or_s(std::int64_t ms) {
   return ms < 10'000 ? reports::grouped(ms) + " ms" : reports::grouped(ms / 1000) + " s";
 }
@@ -346,9 +353,10 @@ void ProgramKind::fit(Scenario& scenario) const {
     if (!tours_) tours_ = std::make_shared<std::vector<Tour>>(tours_of(plan_tours()));
     scenario.offers.tours = tours_;
   }
-  if (!needs_facts_on_nodes(scenario)) return;
-  scenario.offers.serving_nodes = find_serving_nodes().by_cluster;
-  if (system_.has_client() && system_.has_log_lines(LogKind::applied))
+  if (needs_facts_on_nodes(scenario) || may_aim_at_guessed_leader(system_, scenario))
+    scenario.offers.serving_nodes = find_serving_nodes().by_cluster;
+  if (needs_facts_on_nodes(scenario) && system_.has_client() &&
+      system_.has_log_lines(LogKind::applied))
     scenario.offers.applying_nodes = find_applying_nodes();
 }
 

@@ -18,7 +18,7 @@ void FinalWrites::on(const event::Settling& settling) {
   settling.wish = workload::Wish::probe;
   settling.node = next_;
   settling.not_before = round_at_;
-  settling.key = key_for(awaited_ == 0 || contains(awaited_, next_) ? next_ : suspect());
+  if (tries_own_keys_) settling.key = own_key_of(contains(awaited_, next_) ? next_ : suspect());
 }
 
 void FinalWrites::plan(const event::Settling& settling) {
@@ -36,8 +36,8 @@ void FinalWrites::plan(const event::Settling& settling) {
 
 NodeSet FinalWrites::nodes_that_must_serve() const {
   const ServingNodes& serving = settings_.serving;
-  const bool do_all_serve = serving.nodes != 0 && serving.take_any_key == serving.asked;
-  return serving.take_any_key | (have_written_ & (do_all_serve ? kAllNodes : serving.nodes));
+  if (serving.do_all_take_any_key()) return serving.nodes | have_written_;
+  return (serving.key.empty() ? 0 : serving.take_any_key) | (have_written_ & serving.nodes);
 }
 
 // A new member must serve only if all others take any key, and is then taken to be like them.
@@ -52,10 +52,8 @@ NodeId FinalWrites::suspect() const {
 }
 
 // Empty: the workload chooses.
-std::string_view FinalWrites::key_for(NodeId node) const {
-  const bool needs_own = settings_.has_registers && !settings_.every_node_serves &&
-                         !contains(settings_.serving.take_any_key, node);
-  return needs_own ? own_keys_[node] : std::string_view();
+std::string_view FinalWrites::own_key_of(NodeId node) const {
+  return contains(have_written_, node) ? own_keys_[node] : settings_.serving.key;
 }
 
 void FinalWrites::on(const event::RequestEnded& ended) {
@@ -77,27 +75,33 @@ void FinalWrites::on(const event::RequestEnded& ended) {
   if (next_.is_none()) end_round();
 }
 
-void FinalWrites::begin_round(Time at) {
+void FinalWrites::begin_round(Time at, bool tries_own_keys) {
   round_at_ = at;
+  tries_own_keys_ = tries_own_keys;
   asked_ = confirmed_ = refused_ = 0;
   next_ = next_in_round();
 }
 
-// First the awaited nodes. If one of them refuses, the others show whether the cluster takes the
-// write, and in the end whether a rival does.
+// First the awaited nodes. If one of them refuses, the others show who does take the write.
 NodeId FinalWrites::next_in_round() const {
   if (const NodeSet rest = awaited_ & ~asked_; rest != 0) return first_of(rest);
   const NodeSet others = nodes_ & ~asked_;
-  if (awaited_ != 0 && is_last_round())
-    if (const NodeSet rivals = others & settings_.serving.rivals_of(suspect()); rivals != 0)
-      return first_of(rivals);
-  const bool needs_write = confirmed_ == 0 && (awaited_ != 0 || settings_.every_node_serves);
-  return needs_write && others != 0 ? first_of(others) : NodeId();
+  const bool seeks_owners = tries_own_keys_ && awaited_ != 0;
+  if (const NodeSet rivals = seeks_owners ? others & rivals_of_suspect() : 0; rivals != 0)
+    return first_of(rivals);
+  const bool needs_write = settings_.every_node_serves || (awaited_ != 0 && !has_own_keys());
+  const std::uint32_t wanted = seeks_owners ? 2 : needs_write ? 1 : 0;
+  return count_of(confirmed_) < wanted && others != 0 ? first_of(others) : NodeId();
 }
 
 void FinalWrites::end_round() {
   awaited_ &= settings_.healthy_nodes();
   if (awaited_ == 0) return;
+  if (!tries_own_keys_ && has_own_keys()) return begin_round(round_at_, /*tries_own_keys=*/true);
+  if (tries_own_keys_ && contains(refused_, suspect()) && (confirmed_ & rivals_of_suspect()) != 0) {
+    awaited_ &= ~bit(suspect());  // its keys have moved
+    return begin_round(round_at_);
+  }
   if (!is_last_round())
     return begin_round(
         std::min(now() + std::max(settings_.failover, now() - began_at_), began_at_ + within_));
@@ -110,9 +114,9 @@ void FinalWrites::end_round() {
 bool FinalWrites::cannot_be_shard(NodeId node) const {
   const ServingNodes& serving = settings_.serving;
   const NodeSet rivals = serving.rivals_of(node);
-  const bool may_move_unseen = (rivals & ~nodes_) != 0 || (nodes_ & ~serving.asked) != 0;
-  return contains(twins(), node) && (confirmed_ & rivals) == 0 &&
-         !(contains(refused_, node) && may_move_unseen);
+  if (!has_own_keys() || (confirmed_ & rivals) != 0) return false;
+  if (!contains(refused_, node)) return contains(twins(), node) || count_of(confirmed_) >= 2;
+  return contains(twins(), node) && (rivals & ~nodes_) == 0 && (nodes_ & ~serving.asked) == 0;
 }
 
 void FinalWrites::report(NodeId node) {

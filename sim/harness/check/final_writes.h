@@ -1,18 +1,18 @@
 // The writes that follow the final reads: where several nodes take writes without faults, each of
 // them must do so again after the faults. A trial has found those nodes (node_survey.h).
 //
-// A shard may have got another leader since, and then rightly refuses its keys. So a node that
-// refuses is a violation only if the system promises that every node serves, or if both hold:
+// A node that takes no new key is asked for one that it has confirmed, in this run or in the trial.
+// Its *rivals* are the nodes that have refused all its keys in the trial. If it refuses definitely,
+// and a rival takes that key now, its shard has got another leader, which is sound. Otherwise a
+// node that takes no write is a violation if the system promises that every node serves, or if no
+// rival takes the key and one of these holds:
 //
 // - In the trial, another node has taken exactly the same keys. Shards never do, and a router takes
 //   more than any one of several shards.
-// - None of the nodes that have refused those keys in the trial takes the write now. Otherwise the
-//   node may be the former leader of a single shard, whose twin is a router.
+// - Two other nodes take the key, and its own answer is no definite refusal.
 //
-// In all other cases it is the warning `stuck_node`.
-//
-// A shard is asked for a key that it has confirmed in this run. So is a member that has joined
-// since the trial, if all the others take any key.
+// In all other cases it is the warning `stuck_node`. A member that has joined since the trial must
+// serve once it has, if all the others take any key.
 //
 // The nodes are asked in rounds, at growing intervals, until `recover_within_ms` has passed. These
 // writes come last because a write may repair a replica that the reads should have found stale.
@@ -55,9 +55,11 @@ class FinalWrites : public Check {
   NodeSet nodes_that_must_serve() const;
   NodeSet twins() const;
   NodeId suspect() const;
-  std::string_view key_for(NodeId node) const;
+  NodeSet rivals_of_suspect() const { return settings_.serving.rivals_of(suspect()); }
+  bool has_own_keys() const { return settings_.has_registers && !settings_.every_node_serves; }
+  std::string_view own_key_of(NodeId node) const;
   bool is_last_round() const { return round_at_ >= began_at_ + within_; }
-  void begin_round(Time at);
+  void begin_round(Time at, bool tries_own_keys = false);
   NodeId next_in_round() const;
   void end_round();
   bool cannot_be_shard(NodeId node) const;
@@ -78,6 +80,7 @@ class FinalWrites : public Check {
 
   // The present round.
   Time round_at_;
+  bool tries_own_keys_ = false;  // it follows at once on one with a spare key
   NodeSet asked_ = 0;
   NodeSet confirmed_ = 0;
   NodeSet refused_ = 0;              // definitely, with Outcome::error

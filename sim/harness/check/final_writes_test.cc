@@ -28,7 +28,7 @@ Nodes by_key(const std::string& even, const std::string& odd) {
 class Run : SilentNodes {
  public:
   template <class Kind>
-  Run(Kind& check, const Nodes& nodes, bool had_faults) {
+  Run(Kind& check, const Nodes& nodes, bool had_faults, int spare_key = 1) {
     world_.reset({}, servers, 1);
     evidence_.begin(world_, kWithElections, registers_);
     evidence_.must_succeed_from = Time() + kWithin;
@@ -39,7 +39,7 @@ class Run : SilentNodes {
       if (settling.next == event::Settling::Next::end) return;
       wait_until(std::max(settling.not_before, world_.now() + milliseconds(1)));
       const int key =
-          settling.key.empty() ? kSpareKey : std::stoi(std::string(settling.key.substr(1)));
+          settling.key.empty() ? spare_key : std::stoi(std::string(settling.key.substr(1)));
       Request probe = write_at(settling.node, key, world_.now());
       probe.is_probe = true;
       const char by = nodes(key, world_.now().us() / 1000).at(settling.node.value() - 1);
@@ -67,7 +67,6 @@ class Run : SilentNodes {
  private:
   static constexpr About kAbout{"", "", kAnyLeader, ""};
   static constexpr Duration kWithin = milliseconds(1000);
-  static constexpr int kSpareKey = 1;
 
   void wait_until(Time at) {
     world_.set_alarm(at, 0);
@@ -86,6 +85,7 @@ struct Sweep {
   bool every_node_serves = false;
   NodeSet excused = 0;
   std::vector<std::pair<std::uint32_t, int>> written = {};  // before the faults: node and key
+  int spare_key = 1;
 
   NodeSurvey survey(std::int64_t most_writes = 3000) const {
     return NodeSurvey({.nodes = nodes_of(calm),
@@ -108,7 +108,7 @@ struct Sweep {
                        .failover = milliseconds(100)});
     for (const auto& [node, key] : written)
       check.on(event::RequestEnded{Run::write_at(NodeId(node), key, Time(-1)), {}});
-    const Run run(check, later, /*had_faults=*/true);
+    const Run run(check, later, /*had_faults=*/true, spare_key);
     if (const auto& violated = run.verdict.violated())
       return violated->sentence.substr(0, violated->sentence.find(' '));
     reports::Observations warnings;
@@ -150,7 +150,8 @@ TEST_CASE("final writes: a redirect is a success, but does not show that followe
 TEST_CASE("final writes: a shard is asked for its own key, and may have lost it") {
   Sweep shards{.calm = by_key("1--", "-2-"), .written = {{1, 0}, {2, 1}}};
   CHECK(shards.after(shards.calm).empty());
-  CHECK(shards.after("1--") == "undecided");
+  CHECK(shards.after("1--").empty());
+  CHECK(shards.after("1??") == "undecided");
   CHECK(shards.after(by_key("1??", "???")) == "undecided");
   shards.every_node_serves = true;
   CHECK(shards.after("1--") == "node-2");
@@ -160,13 +161,32 @@ TEST_CASE("final writes: two nodes of one shard both serve it") {
   const Sweep shards{.calm = by_key("12--", "--34"), .written = {{2, 0}, {3, 1}}};
   CHECK(shards.after(shards.calm).empty());
   CHECK(shards.after(by_key("1?--", "--34")) == "node-2");
-  CHECK(shards.after("--34") == "undecided");
+  CHECK(shards.after("--34").empty());
+}
+
+TEST_CASE("final writes: a node that has taken all keys of the trial may still be a shard") {
+  const Nodes ranges = [](int key, std::int64_t) { return key < 16 ? "123-" : "1-34"; };
+  CHECK(Sweep{.calm = ranges, .spare_key = 18}.after(ranges).empty());
+}
+
+TEST_CASE("final writes: a node is stuck if two other replicas take its key") {
+  const auto replicas = [](char second) -> Nodes {
+    return [=](int key, std::int64_t) {
+      std::string answers = "-----";
+      for (int nth = key; nth < key + 3; ++nth) answers[nth % 5] = static_cast<char>('1' + nth % 5);
+      if (second != '2') answers[1] = second;
+      return answers;
+    };
+  };
+  const Sweep sweep{.calm = replicas('2'), .written = {{2, 0}}};
+  CHECK(sweep.after(sweep.calm).empty());
+  CHECK(sweep.after(replicas('?')) == "node-2");
 }
 
 TEST_CASE("final writes: a router does not make the leader of a shard stuck") {
-  for (const char* const later : {"12-", "12?"}) {
-    CHECK(Sweep{always("1-3")}.after(later) == "undecided");
-    CHECK(Sweep{.calm = by_key("12-", "1-3"), .written = {{3, 1}}}.after(later) == "undecided");
+  for (const auto& [later, result] : {std::pair{"12-", ""}, {"12?", "undecided"}}) {
+    CHECK(Sweep{always("1-3")}.after(later) == result);
+    CHECK(Sweep{.calm = by_key("12-", "1-3"), .written = {{3, 1}}}.after(later) == result);
   }
   CHECK(Sweep{.calm = always("1-3"), .excused = bit(NodeId(2))}.after("12-") == "undecided");
 }

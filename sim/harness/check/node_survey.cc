@@ -38,7 +38,7 @@ void NodeSurvey::on(const event::RequestEnded& ended) {
   if (stage_ == Stage::turns) {
     if (!is_confirmed_directly(ended)) missed_turn_ |= bit(node);
   } else {
-    name_key(*key, ended.request.key);
+    name_keys(ended.request.key);
     if (is_confirmed_directly(ended)) taken_[node] |= KeySet{1} << *key;
   }
   // A node that leaves a write unanswered would make each further one wait, too.
@@ -78,13 +78,12 @@ void NodeSurvey::plan_turns() {
     }
 }
 
-// A workload that overwrites its keys would choose the same one for each probe.
-void NodeSurvey::name_key(std::size_t nth, const std::string& key) {
-  if (!settings_.has_registers || !keys_[nth].empty()) return;
-  keys_[nth] = key;
-  if (!evidence().workload->may_overwrite(key)) return;
-  for (std::size_t other = 0; other < keys_.size(); ++other)
-    if (keys_[other].empty()) keys_[other] = 'k' + std::to_string(keys_.size() + other);
+// A workload that overwrites its keys would choose the same one for each probe. Any other gives
+// each probe a new key.
+void NodeSurvey::name_keys(const std::string& first) {
+  if (!settings_.has_registers || !keys_.front().empty() || !settings_.may_overwrite) return;
+  for (std::size_t nth = 0; nth < keys_.size(); ++nth)
+    keys_[nth] = nth == 0 ? first : 'k' + std::to_string(keys_.size() + nth);
 }
 
 bool NodeSurvey::is_shard(NodeId node) const {
@@ -96,13 +95,17 @@ std::optional<ServingNodes> NodeSurvey::result() const {
   ServingNodes serving{.asked = settings_.nodes};
   if (count_of(settings_.nodes & ~missed_turn_) < 2) return serving;
   serving.nodes = settings_.nodes & ~missed_turn_;
-  for (const NodeId node : EachOf{serving.nodes}) {
+  serving.key = keys_.back();
+  for (const NodeId node : EachOf{serving.nodes})
     if (!is_shard(node)) serving.take_any_key |= bit(node);
+  const bool are_keys_comparable = !serving.key.empty() || serving.do_all_take_any_key();
+  for (const NodeId node : EachOf{serving.nodes}) {
     if (!settings_.has_registers || taken_[node] == 0) continue;
     for (const NodeId other : EachOf{settings_.nodes & ~bit(node)}) {
-      if (taken_[other] == taken_[node] && contains(serving.nodes, other))
+      if (are_keys_comparable && taken_[other] == taken_[node] && contains(serving.nodes, other))
         serving.have_twin |= bit(node);
-      if ((taken_[other] & taken_[node]) == 0) serving.rivals[node.value() - 1] |= bit(other);
+      if ((serving.key.empty() ? taken_[other] : taken_[other] & taken_[node]) == 0)
+        serving.rivals[node.value() - 1] |= bit(other);
     }
   }
   return serving;

@@ -23,6 +23,7 @@ namespace quorate::sim {
 struct NodeSurveySettings {
   NodeSet nodes = 0;           // the nodes to ask; 0: there is no survey
   bool has_registers = false;  // only then can a write be given its key
+  bool may_overwrite = true;   // otherwise each write gets a new key
   std::int64_t most_writes = INT64_MAX;
   Duration failover = {};
 };
@@ -52,14 +53,14 @@ class NodeSurvey : public Check {
   void begin_next_stage();
   void plan_missing_keys();
   void plan_turns();
-  void name_key(std::size_t nth, const std::string& key);
+  void name_keys(const std::string& first);
   bool is_shard(NodeId node) const;
 
   NodeSurveySettings settings_;
   Stage stage_ = Stage::unplanned;
   std::deque<Probe> probes_;  // those that are left of the stage
   Time stage_at_;
-  std::vector<std::string> keys_;  // empty: the workload has yet to choose it
+  std::vector<std::string> keys_;  // empty: the workload chooses
   PerNode<KeySet> taken_{};
   NodeSet missed_turn_ = 0;
 };

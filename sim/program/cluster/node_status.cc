@@ -8,7 +8,8 @@
 
 namespace quorate::sim::program {
 
-NodeStatus::NodeStatus(const System& system, const World& world) : system_(system), world_(world) {
+NodeStatus::NodeStatus(const System& system, const World& world, NodeSet never_forward)
+    : system_(system), world_(world) {
   for (Party n = 1; n <= world.node_count(); ++n) {
     Node& node = all_[NodeId(n)];
     node.joins = !contains(world.founders(), NodeId(n));
@@ -19,7 +20,7 @@ NodeStatus::NodeStatus(const System& system, const World& world) : system_(syste
     if (!announces_lead(first_of(one.nodes)))
       leadership_of(first_of(one.nodes)).guess = std::make_unique<LeaderGuess>(
           count_of(one.founders), microseconds(system.failover_ms * 1000 / 2),
-          std::bind_front(&NodeStatus::reached_by, this));
+          std::bind_front(&NodeStatus::reached_by, this), (one.nodes & never_forward) == 0);
   }
 }
 

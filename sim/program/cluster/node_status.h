@@ -31,7 +31,8 @@ enum class NodeState : std::uint8_t {
 class NodeStatus {
  public:
   // Both arguments must outlive this object.
-  NodeStatus(const System& system, const World& world);
+  // `never_forward`: the nodes that confirm a write only if they lead.
+  NodeStatus(const System& system, const World& world, NodeSet never_forward = 0);
   NodeStatus(const NodeStatus&) = delete;
   NodeStatus& operator=(const NodeStatus&) = delete;
 

@@ -51,7 +51,9 @@ Checker& ProgramCluster::begin(const RunContext& run) {
   output_ = ObservedOutput(system.roles, system.all_secrets.values);
   observations_.clear();
   assertions_ = machines_->warm_up().assertions;
-  status_.emplace(system, *run.world);
+  // A scenario without faults has had no trial, so no run without them may depend on one.
+  const ServingNodes serving = run.plan->faults.empty() ? ServingNodes() : serving_nodes(system);
+  status_.emplace(system, *run.world, serving.nodes == 0 ? serving.asked : 0);
   for (const NodeId leader : machines_->warm_up().leaders) status_->leads(leader);
   const ProgramRun shared{system,    *run.scenario, *run.plan,          *run.world,
                           checker(), *machines_,    machines_->facts(), machines_->journal(),
@@ -120,23 +122,30 @@ void ProgramCluster::plan_final_requests(const System& system, const Scenario& s
        .samples_each_node = checks_each_node && needs_samples,
        .precede_overwrites = system.is_linearizable});
   is_serving_unknown_ = false;
-  if (checks_each_node) plan_final_writes(system, scenario);
+  if (checks_each_node) plan_final_writes(system);
 }
 
-void ProgramCluster::plan_final_writes(const System& system, const Scenario& scenario) {
+// Returns what a trial has shown about this size of the cluster, and these settings.
+ServingNodes ProgramCluster::serving_nodes(const System& system) const {
   const WorldSettings& world = run().plan->world;
-  const auto& known = scenario.offers.serving_nodes;
-  const auto serving = known.find(name_of_cluster(world.nodes - world.spares, system.chosen));
-  is_serving_unknown_ = serving == known.end() && count_of(system.asked_role().founders) > 1;
+  const auto& known = run().scenario->offers.serving_nodes;
+  const auto found = known.find(name_of_cluster(world.nodes - world.spares, system.chosen));
+  return found == known.end() ? ServingNodes() : found->second;
+}
+
+void ProgramCluster::plan_final_writes(const System& system) {
+  const ServingNodes serving = serving_nodes(system);
+  is_serving_unknown_ = serving.asked == 0 && count_of(system.asked_role().founders) > 1;
   if (is_serving_unknown_ && run().plan->faults.empty())
     return checker().survey_nodes({.nodes = system.asked_role().founders,
                                    .has_registers = system.has_registers(),
+                                   .may_overwrite = system.is_linearizable,
                                    .most_writes = system.max_writes,
                                    .failover = milliseconds(system.failover_ms)});
   const NodeSet asked = system.asked_role().nodes;
   checker().write_finally(
       {.healthy_nodes = [this, asked] { return status_->healthy_nodes() & asked; },
-       .serving = serving == known.end() ? ServingNodes() : serving->second,
+       .serving = serving,
        .every_node_serves = system.promises.contains("every_node_serves"),
        .has_registers = system.has_registers(),
        .failover = milliseconds(system.failover_ms)});

@@ -104,7 +104,8 @@ class ProgramCluster : public BlackBoxCluster, FormatFaults, protected MachineEv
   void judge_assertions();
   void take_exit(Party machine, const Exit& exit);
   void plan_final_requests(const System& system, const Scenario& scenario, bool has_overtime);
-  void plan_final_writes(const System& system, const Scenario& scenario);
+  ServingNodes serving_nodes(const System& system) const;
+  void plan_final_writes(const System& system);
   void restart_harmed_nodes();
   void follow_leader(const Role& role);
   void add_what_was_left_out(const Role& role, std::vector<std::string>& to) const;

@@ -37,13 +37,17 @@ void LeaderGuess::sent(NodeId from, NodeId to, Time now) {
 
 void LeaderGuess::confirmed_write(NodeId node, Time now) {
   choose(now, /*is_serving=*/true);
-  if (!beats_.empty() || is_in_office()) return;
-  leader_ = node;
-  is_by_beats_ = false;
+  if (beats_.empty() && !is_in_office()) {
+    leader_ = node;
+    is_by_beats_ = false;
+  }
+  const bool have_beats_shown_it = is_by_beats_ && leader_ == node;
+  against_beats_ = may_forward_ || have_beats_shown_it ? std::nullopt : std::optional(node);
 }
 
 void LeaderGuess::lost_processes(NodeId node) {
   std::erase_if(beats_, [node](const Beat& beat) { return beat.from == node; });
+  if (against_beats_ == node) against_beats_ = NodeId();
   if (leader_ != node) return;
   leader_ = {};
   is_by_beats_ = false;

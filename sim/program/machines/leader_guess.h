@@ -7,10 +7,12 @@
 // the leader while the cluster is silent. If another node beats as much, there is none.
 //
 // Where no node beats at all, as with a primary and one standby, the last one to confirm a write is
-// the leader.
+// the leader. So it is where no node forwards writes, unless the beats have shown the same node:
+// followers that poll or gossip beat, too.
 #pragma once
 
 #include <functional>
+#include <optional>
 #include <vector>
 
 #include "sim/harness/world/per_node.h"
@@ -25,10 +27,10 @@ class LeaderGuess {
 
   // `size`: the number of members. `window`: how long a beat counts; longer than a heartbeat's
   // interval, and shorter than an election's timeout.
-  LeaderGuess(std::uint32_t size, Duration window, Reach reach)
-      : size_(size), window_(window), reach_(std::move(reach)) {}
+  LeaderGuess(std::uint32_t size, Duration window, Reach reach, bool may_forward = true)
+      : size_(size), window_(window), reach_(std::move(reach)), may_forward_(may_forward) {}
 
-  NodeId leader() const { return leader_; }
+  NodeId leader() const { return against_beats_.value_or(leader_); }
 
   void asked_by_client(NodeId node, Time now) { nodes_[node].asked_at = now; }
   // REQUIRES: both nodes are of the role.
@@ -60,10 +62,12 @@ class LeaderGuess {
   std::uint32_t size_;
   Duration window_;
   Reach reach_;
+  bool may_forward_;
   PerNode<Node> nodes_{};
   std::vector<Beat> beats_;  // the oldest first
   NodeId leader_;
   bool is_by_beats_ = false;
+  std::optional<NodeId> against_beats_;  // the last one to confirm a write, if it outranks them
 };
 
 }  // namespace quorate::sim::program

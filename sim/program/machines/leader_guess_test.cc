@@ -8,10 +8,12 @@
 namespace quorate::sim::program::leader_guess_test {
 
 struct Traffic {
-  explicit Traffic(std::uint32_t size)
-      : all((NodeSet{1} << size) - 1), guess(size, milliseconds(500), [this](NodeId node) {
-          return contains(cut_off, node) ? cut_off : all & ~cut_off;
-        }) {}
+  explicit Traffic(std::uint32_t size, bool may_forward = true)
+      : all((NodeSet{1} << size) - 1),
+        guess(
+            size, milliseconds(500),
+            [this](NodeId node) { return contains(cut_off, node) ? cut_off : all & ~cut_off; },
+            may_forward) {}
 
   void pass(std::int64_t us) { now = now + microseconds(us); }
   void send(std::uint32_t from, std::uint32_t to) { guess.sent(NodeId(from), NodeId(to), now); }
@@ -90,7 +92,7 @@ TEST_CASE("leader guess: a silent leader stays one until it is killed") {
   CHECK(traffic.leader() == 0);
 }
 
-TEST_CASE("leader guess: nodes that all send alike have no leader") {
+TEST_CASE("leader guess: nodes that all send equally often have no leader") {
   Traffic traffic(3);
   traffic.every_50_ms(20, [&] {
     for (const std::uint32_t node : {1U, 2U, 3U}) {
@@ -109,6 +111,22 @@ TEST_CASE("leader guess: without any heartbeat, a primary is known by its confir
     traffic.write(primary, primary);
     CHECK(traffic.leader() == primary);
   }
+}
+
+TEST_CASE("leader guess: where nobody forwards, a standby that polls is not the leader") {
+  Traffic traffic(2, /*may_forward=*/false);
+  traffic.guess.confirmed_write(NodeId(1), traffic.now);
+  traffic.every_50_ms(20, [&] { traffic.round(2); });
+  CHECK(traffic.leader() == 1);
+}
+
+TEST_CASE("leader guess: where nobody forwards, beats that were right still show an election") {
+  Traffic traffic(3, /*may_forward=*/false);
+  traffic.every_50_ms(10, [&] { traffic.round(1); });
+  traffic.write(1, 1);
+  traffic.cut_off = bit(NodeId(1));
+  traffic.every_50_ms(3, [&] { traffic.round(2); });
+  CHECK(traffic.leader() == 2);
 }
 
 }  // namespace quorate::sim::program::leader_guess_test

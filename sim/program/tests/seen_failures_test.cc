@@ -242,8 +242,7 @@ TEST_CASE_FIXTURE(Fronts, "seen failures: a node that takes no more writes is no
     for (const char* const variant : {"sound", "shards"})
       CHECK_MESSAGE((sweep_fronts(variant) == 0 && lacks("stuck_node")), variant, out, err);
     for (const char* const variant : {"moving_shards", "routed_shards"})
-      CHECK_MESSAGE(sweep_fronts(variant, "s.json --seeds 4 --allow idle_node") == 4, out, err);
-    CHECK(sweep_fronts("routed_shards", "s.json --seeds 2 --allow idle_node,stuck_node") == 0);
+      CHECK_MESSAGE(sweep_fronts(variant, "s.json --seeds 4 --allow idle_node") == 0, out, err);
   }
   scenario["faults"][0]["node"] = "node-3";
   CHECK((sweep_fronts("gives_up") == 1 && says("node-3 used to take writes")));

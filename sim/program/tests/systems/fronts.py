@@ -8,6 +8,8 @@ pushes         Each node reads its own copy. Node 1 sends it each write, but onl
 unjoined       Nodes 2 and 3 never ask node 1.
 shards         Each node refuses the keys of the other two. This is sound.
 moving_shards  The same, but after 1.5 s node 1 leads all shards. This is sound.
+ranges         Nodes 1 and 2 serve the keys up to k15, and nodes 1 and 3 the others. This is sound.
+replicas       Three of five nodes serve each key, and node 2 gives up as in gives_up.
 routed_shards  Node 1 serves all keys. Node 3 leads them at first, and then node 2. This is sound.
 
 A read of the empty key lists all keys.
@@ -27,6 +29,10 @@ has_given_up = MODE == "unjoined"
 
 def owns(key: str) -> bool:
     has_moved = time.monotonic() > STARTED_AT + 1.5
+    if MODE == "ranges":
+        return ID != (3 if len(key) < 3 or key < "k16" else 2)
+    if MODE == "replicas":
+        return (zlib.crc32(key.encode()) + ID) % 5 < 3
     if MODE == "routed_shards":
         return ID != (3 if has_moved else 2)
     if MODE == "moving_shards" and has_moved:
@@ -56,7 +62,7 @@ def handle(path: str, value: str | None = None) -> Reply:
     else:
         answer = None if has_given_up else ask(PRIMARY, "inner/" + key, value)
     if answer is None:
-        has_given_up = has_given_up or MODE == "gives_up"
+        has_given_up = has_given_up or MODE == "gives_up" or (MODE, ID) == ("replicas", 2)
         return 503, "no primary"
     return found(answer) if value is None else (200, "")
 
