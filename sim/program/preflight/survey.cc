@@ -593,20 +593,19 @@ class Surveyor {
     survey_.serves_without_minority = !have_others_exited && serves_without_minorities();
   }
 
-  // Kills each node with its next ones. A sweep also restarts the others meanwhile, which some
-  // sound stores do not survive, since they wait for all peers at their start.
+  // Kills each minority, since shards may depend on one. A sweep also restarts the others
+  // meanwhile, which some sound stores do not survive, since they wait for all peers at their
+  // start.
   bool serves_without_minorities() {
+    constexpr std::uint32_t kMostNodes = 7;  // they have 35 minorities
     const std::uint32_t size = count_of(asked_), minority = (size - 1) / 2;
-    if (minority == 0 || system_.has_roles ||
+    if (minority == 0 || size > kMostNodes || system_.has_roles ||
         !system_.asked_role().offers.has_fault(FaultKind::crash))
       return false;
-    for (std::uint32_t first = 0; first < size; ++first) {
-      NodeSet nodes = 0;
+    for (NodeSet nodes = 0; nodes < asked_; ++nodes) {
+      if ((nodes & ~asked_) != 0 || count_of(nodes) != minority) continue;
       std::vector<std::string> names;
-      for (std::uint32_t nth = first; nth < first + minority; ++nth) {
-        nodes |= bit(NodeId(nth % size + 1));
-        names.push_back(system_.name_of(nth % size + 1));
-      }
+      for (const NodeId node : EachOf{nodes}) names.push_back(system_.name_of(node.value()));
       survey_.say("Killing " + join(names, " and ") + ", and restarting the others.");
       if (outage_of(nodes, /*restarts_others=*/true).ms >= 0 && !has_revived_) continue;
       survey_.say("The others do not go on, so they get no promise `serves_without_minority`.");

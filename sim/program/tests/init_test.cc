@@ -323,6 +323,7 @@ TEST_CASE("init: measures a failover, and none where one node is needed") {
 
 // Confirms a write after argv[1] ms, or after argv[2] ms while a node is down, if no more than
 // argv[3] of the argv[4] nodes are. With argv[5] "waits", it waits for all nodes at its start.
+// With "even", it needs node 2 or node 4.
 constexpr const char* kSlowWriter = R"(
   const int listener = socket(AF_INET, SOCK_STREAM, 0);
   setsockopt(listener, SOL_SOCKET, SO_REUSEADDR, &(int){1}, sizeof(int));
@@ -339,14 +340,15 @@ constexpr const char* kSlowWriter = R"(
     if (read(client, in, 98) > 0 && sscanf(in, "*3 $3 SET $%*d %*s $%*d %s", value) != 1)
       dprintf(client, *value ? "$%zu\r\n%s\r\n" : "$-1\r\n", strlen(value), value);
     else if (*in && fork() == 0) {
-      int down = 0;
+      int down = 0, even = 0;
       for (int id = 1; id <= atoi(argv[4]); ++id) {
         const int peer = socket(AF_INET, SOCK_STREAM, 0);
-        down -= connect(
-            peer, &(struct sockaddr_in){AF_INET, htons(6379), {htonl(0x7f000100 + id)}}, 16);
+        const struct sockaddr_in to = {AF_INET, htons(6379), {htonl(0x7f000100 + id)}};
+        if (connect(peer, &to, 16)) ++down, even += id % 2 == 0;
         close(peer);
       }
       usleep(1000 * atoi(argv[down ? 2 : 1]));
+      if (*argv[5] == 'e' && even == 2) down = 9;
       dprintf(client, down > atoi(argv[3]) ? "-NOQUORUM\r\n" : "+OK\r\n"), exit(0);
     }
     close(client);
@@ -378,6 +380,8 @@ TEST_CASE("init: five nodes serve without a minority only if they do without two
     CHECK(programs.text_of(most_down + ".json").contains("serves_without_minority") ==
           (most_down == "2"));
   }
+  REQUIRE(programs.run("$Q init --nodes 5 -- ./node 1 1 2 5 even {address}") == 0);
+  CHECK_FALSE(programs.text_of("system.json").contains("serves_without_minority"));
 }
 
 TEST_CASE("a sweep says if failover_ms is far off, and so do its shards together") {
