@@ -30,7 +30,7 @@ class StoredText {
  private:
   // The string at one alignment.
   struct Form {
-    std::string core;          // the digits that have no bit of another byte
+    std::string core;           // the digits that have no bit of another byte
     unsigned foreign_bits = 0;  // in the digit before `core`, those of the preceding byte
   };
 

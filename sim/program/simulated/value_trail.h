@@ -114,7 +114,7 @@ class ValueTrail {
   Roles roles_;
   std::string value_;
   std::string whole_value_;
-  std::optional<SoughtText> text_;  // nothing for the value of a register
+  std::optional<SoughtText> text_;     // nothing for the value of a register
   std::vector<StoredText> encodings_;  // only for that
   bool is_written_ = false, is_confirmed_ = false;
   std::set<Party> writers_;  // the clients whose last try writes the value

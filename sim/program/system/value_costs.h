@@ -14,7 +14,7 @@ class ValueCosts {
  public:
   // What a mean run of the default sweep writes: its long values, and their bytes if no limit
   // applies. scaled_swarms_test.cc compares these with the swarms.
-  static constexpr std::int64_t kLongValuesPerRun = 20, kBytesPerRun = 200'000;
+  static constexpr std::int64_t kLongValuesPerRun = 12, kBytesPerRun = 200'000;
 
   // Each trial writes that many values. `plain_work` is the work of one with values of one byte.
   ValueCosts(std::int64_t writes, std::uint64_t plain_work);
