@@ -104,26 +104,23 @@ TEST_CASE("costly runs: each test runs once before the cheapest is repeated") {
   }
 }
 
-TEST_CASE(
-    "costly runs: a sweep of programs repeats only its cheapest run, and ends if that differs") {
-  for (const bool repeats : {true, false}) {
+TEST_CASE("costly runs: only the cheapest run with a crash is repeated, and a difference counts") {
+  for (const auto& [repeats, has_cheap_one_crashes] :
+       {std::pair{true, true}, {false, true}, {false, false}}) {
     ScriptedKind kind;
     std::vector<Scenario> scenarios(2, kind.two_crashes);
     scenarios.back().file = "cheap";
-    scenarios.back().faults.clear();
+    if (!has_cheap_one_crashes) scenarios.back().faults.clear();
     scenarios.back().workload.writes = {1, 1};
-    const SharedMemory<std::atomic<int>> restarts;
     kind.on_start = [&](const Start& start) {
-      *restarts += start.nth == 1 ? 1 : 0;
       const int runs = kind.counts->runs;
       if (!repeats && runs > 2) start.world.digest_decision(static_cast<std::uint64_t>(runs));
     };
     const reports::SweepResult result =
         sweep(kind, scenarios, {.plan = {.last_seed = 2}, .jobs = {1}, .progress = {}});
     CHECK(result.runs == (repeats ? 6 : 2));
-    CHECK(*restarts == (repeats ? 3 : 1));
     if (repeats) CHECK(kind.counts->runs == 7);
-    CHECK(result.scenarios.back().violations == (repeats ? 0 : 1));
+    CHECK(result.scenarios.at(has_cheap_one_crashes ? 1 : 0).violations == (repeats ? 0 : 1));
   }
 }
 

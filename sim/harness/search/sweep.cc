@@ -161,14 +161,21 @@ RunOrder Sweeper::order_for(const PlannedRun& run) const {
 }
 
 // Without a time limit the choice must be the same on every machine. The work of a test that
-// computes says little about its time.
+// computes says little about its time. A run in which a node goes down is preferred, since only
+// that shows whether a recovery repeats.
 void Sweeper::note_if_cheapest(const PlannedRun& planned, const RunResult& run) {
   if (!plan_.has_costly_runs || has_repeated_ || run.has_failed() || run.is_given_up() ||
       run.coverage.skip_reason)
     return;
-  if (!cheapest_ || (plan_.lasts_us && plan_.is_of_tests ? run.took_us < cheapest_->result.took_us
-                                                         : run.cost() < cheapest_->result.cost()))
-    cheapest_ = {planned, run};
+  const auto rank = [this](const RunResult& one) {
+    const bool has_stayed_up = std::ranges::none_of(one.fault_fates, [](FaultFate fate) {
+      return fate.injection != FaultFate::Injection::never && row_of(fate.kind).takes_node_down;
+    });
+    const bool goes_by_time = plan_.lasts_us && plan_.is_of_tests;
+    return std::pair(has_stayed_up,
+                     goes_by_time ? static_cast<std::uint64_t>(one.took_us) : one.cost());
+  };
+  if (!cheapest_ || rank(run) < rank(cheapest_->result)) cheapest_ = {planned, run};
 }
 
 // The second run counts only if it differs, or has no verdict.
