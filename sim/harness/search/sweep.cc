@@ -172,7 +172,7 @@ void Sweeper::note_if_cheapest(const PlannedRun& planned, const RunResult& run) 
       return fate.injection != FaultFate::Injection::never && row_of(fate.kind).takes_node_down;
     });
     const bool goes_by_time = plan_.lasts_us && plan_.is_of_tests;
-    return std::pair(has_stayed_up,
+    return std::pair(has_stayed_up && !plan_.is_of_tests,
                      goes_by_time ? static_cast<std::uint64_t>(one.took_us) : one.cost());
   };
   if (!cheapest_ || rank(run) < rank(cheapest_->result)) cheapest_ = {planned, run};
