@@ -40,12 +40,18 @@ bool ReadBacks::is_in_doubt(const Key& key) const {
           key.served_at < faults_over_at());
 }
 
+bool ReadBacks::is_stranded(std::string_view key) const {
+  return now() < stranded().until && stranded_read_at_ <= stranded().from && !key.empty() &&
+         key == stranded().key;
+}
+
 std::string_view ReadBacks::next_read(std::string_view name, const Key& key) const {
   if (!is_in_doubt(key)) return {};
   return key.failures.need_control ? kControlKey : name;
 }
 
 std::string_view ReadBacks::key_to_read_before(const Request& write) const {
+  if (is_stranded(write.key)) return stranded().key;
   const auto found = keys_.find(write.key);
   if (found == keys_.end()) return {};
   if (!settings_.always_holds_writes && !found->second.failures.holds_writes) return {};
@@ -54,7 +60,9 @@ std::string_view ReadBacks::key_to_read_before(const Request& write) const {
 
 // While the cluster serves other keys, the pauses grow, so that a long wait stays cheap.
 Duration ReadBacks::pause_after(const Request& read) const {
-  constexpr std::int64_t kPartsOfWait = 2;
+  constexpr std::int64_t kPartsOfWait = 2, kReadsOfStranded = 32;
+  if (is_stranded(read.key))
+    return microseconds((stranded().until - stranded().from).us() / kReadsOfStranded);
   const auto found = keys_.find(read.key);
   if (found == keys_.end() || !is_in_doubt(found->second)) return {};
   const Time since = found->second.failures.since, deadline = deadline_of(found->second);
@@ -151,6 +159,9 @@ void ReadBacks::succeeded(const Request& request, const Answer& answer) {
   if (!request.is_write()) {
     read_at_ = std::max(read_at_, request.began_at);
     may_lack_reads_ = false;
+    if (is_stranded(request.key) &&
+        !contains(stranded().holders, answer.by.is_none() ? request.node : answer.by))
+      stranded_read_at_ = request.began_at;
   } else if (leaves_value(request, answer) && evidence().workload->may_overwrite(request.key)) {
     remember(request);
   } else {

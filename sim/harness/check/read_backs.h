@@ -18,6 +18,8 @@
 // of their own. So in most runs a key in doubt holds writes back only once a node has answered its
 // read with an error that is no refusal, and only until the key that nobody writes fails, too.
 //
+// A key that `strand` has hit is not written until a node without the value has answered a read.
+//
 // With every eighth seed, or if the workload has no reads, the first write of each key after the
 // faults also waits for a read.
 #pragma once
@@ -88,6 +90,8 @@ class ReadBacks final : public Check, public WriteGate {
   Key* key_read_by(const Request& request);
   Key& remember(const Request& write);
   bool is_in_doubt(const Key& key) const;
+  const KnownValues::Stranded& stranded() const { return world().triggers().known().stranded(); }
+  bool is_stranded(std::string_view key) const;
   std::string_view next_read(std::string_view name, const Key& key) const;
   Time faults_over_at() const;
   Time deadline_of(const Key& key) const;
@@ -101,7 +105,8 @@ class ReadBacks final : public Check, public WriteGate {
   std::map<std::string, Key, std::less<>> keys_;   // those with a confirmed write
   std::map<std::uint32_t, LateTries> open_tries_;  // by the number of an open read
   std::map<std::string, Deletes> deletes_;
-  Time read_at_{-1};  // when the newest successful read began
+  Time stranded_read_at_{-1};  // when a read of a stranded key last began that was answered
+  Time read_at_{-1};           // when the newest successful read began
   // No read has succeeded, not even that of the key that nobody writes. A user's client need not
   // support reads.
   bool may_lack_reads_ = false;

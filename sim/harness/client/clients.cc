@@ -17,6 +17,8 @@ constexpr Duration kAfterAbort = microseconds(100);  // doubled for each failure
 constexpr Duration kLongestWait = milliseconds(50);  // for an election, to test the old leader
 constexpr Duration kLookAgain = microseconds(200);  // at a new cluster, plus 1 % of the wait so far
 
+constexpr std::uint32_t kTester = 1;  // the client that may have `tests_old_leader`
+
 // The number that ends the text; 0: there is none.
 std::uint64_t last_number(std::string_view text) {
   std::uint64_t number = 0;
@@ -36,6 +38,7 @@ void Clients::begin(World& world, const ClientsSettings& settings,
   clients_.resize(settings.clients);
   done_ = writers_ = begun_ = overdue_writes_ = 0;
   has_written_ = has_read_ = false;
+  news_ = {};
   const Choice& choice = world.choice();
   settings.workload->prepare(choice, settings);
   if (settings.carrier != nullptr)
@@ -52,7 +55,7 @@ void Clients::begin(World& world, const ClientsSettings& settings,
     disconnect(client);
     const bool pipelines =
         choice.percent(settings.spec->pipelined_percent, Purpose::client_pipelines, n, 0);
-    client.tests_old_leader = n == 1 && draw_writes() && settings.spec->reads_percent > 0 &&
+    client.tests_old_leader = n == kTester && draw_writes() && settings.spec->reads_percent > 0 &&
                               choice.percent(settings.spec->tests_old_leader_percent,
                                              Purpose::client_tests_old_leader, n, 0);
     client.places.resize(pipelines && !client.tests_old_leader ? settings.pipeline : 1);
@@ -176,7 +179,7 @@ void Clients::fill_pipeline(Client& client) {
 
 // Whether there is something to ask now. Sets an alarm for a request that is due later.
 bool Clients::has_next(Client& client) {
-  if (client.tests_old_leader) return sees_two_leaders(client);
+  if (client.tests_old_leader) return has_test(client);
   // A reader that is done stays so: each of its reads would restart the final ones.
   client.has_asked_all = client.script.is_over(writers_ > 0 && !client.is_done);
   if (client.has_asked_all) return false;
@@ -201,12 +204,33 @@ NodeId Clients::old_leader() const {
   return {};
 }
 
+// A node that has probably not heard of the newest confirmed write: an old leader, or else the one
+// that is cut off from the most nodes, among them the one that has confirmed it.
+NodeId Clients::unaware_node() const {
+  if (news_.node.is_none()) return {};
+  if (const NodeId old = old_leader(); !old.is_none() && old != news_.node) return old;
+  NodeId unaware;
+  std::uint32_t most = 0;
+  for (const NodeId node : EachOf{asked_}) {
+    NodeSet unheard = 0;
+    for (const NodeId peer : EachOf{world_->nodes()})
+      if (world_->now() < world_->link(peer.value(), node.value()).blocked_until ||
+          world_->slowed(peer, node) > Duration())
+        unheard |= bit(peer);
+    if (!world_->is_up(node) || !contains(unheard, news_.node) || count_of(unheard) <= most)
+      continue;
+    unaware = node;
+    most = count_of(unheard);
+  }
+  return unaware;
+}
+
 // If not, the client looks again after the next election, until the writes and the faults are over.
-bool Clients::sees_two_leaders(Client& client) {
+bool Clients::has_test(Client& client) {
   client.has_asked_all = client.is_done || (writers_ == 0 && world_->now() >= faults_over_at_);
   if (client.has_asked_all) return false;
-  if (!old_leader().is_none()) return true;
-  client.has_written_at_new_leader = false;
+  if (!unaware_node().is_none() || !old_leader().is_none()) return true;
+  news_ = {};
   world_->set_alarm_at_election(kAlarms + 2 * client.number);
   if (world_->now() < client.called_at) return false;
   client.called_at = world_->now() + kLongestWait;
@@ -221,13 +245,18 @@ void Clients::open(Client& client) {
   request.client = client.number;
   request.place = place;
   const bool is_added = client.asks_once_more || client.script.has_added_read();
-  if (!client.tests_old_leader)
+  const NodeId unaware = client.tests_old_leader ? unaware_node() : NodeId();
+  if (!client.tests_old_leader) {
     client.script.take(world_->choice(), request);
-  else if (client.has_written_at_new_leader)
-    client.script.take_for_node(world_->choice(), request, old_leader(), /*is_read=*/true);
-  else
+  } else if (unaware.is_none()) {
     client.script.take_for_node(world_->choice(), request, world_->who_leads(asked_),
-                                /*is_read=*/false);
+                                workload::Wish::write);
+  } else {
+    client.script.take_for_node(world_->choice(), request, unaware, workload::Wish::read);
+    if (request.words.empty()) request.key = news_.key;
+    news_ = {};
+  }
+  if (request.is_write()) world_->triggers().known().forget(request.key);
   request.is_added = is_added || client.script.holds_write();
   request.session = client.session;
   if (settings_.manners.has_session_per_place)
@@ -241,6 +270,9 @@ void Clients::open(Client& client) {
   request.is_unknown_to_node = request.has_waited_in_vain = false;
   request.began_at = client.tried_at = world_->now();
   request.gives_up_at = world_->now() + client.timeout + settings_.manners.patience;
+  // Most nodes that are cut off never answer, and the client must be free for the next election.
+  if (!unaware.is_none() && unaware != old_leader())
+    request.gives_up_at = world_->now() + settings_.manners.between_tests;
   watch(client);
   move_to(client, request.pinned);
   request.number = begun_++;
@@ -453,8 +485,7 @@ bool Clients::renumber(Client& client, Place& request, std::string_view refusal)
 // The request's place is free again: at once, or after a rest.
 void Clients::end(Client& client, Place& request, const Answer& answer) {
   for (ClientListener* listener : listeners_) listener->ended(request, answer);
-  if (answer.outcome == Outcome::ok && request.has_value())
-    world_->triggers().confirm(request.value);
+  if (answer.outcome == Outcome::ok) succeeded(request, answer);
   request.is_open = false;
   client.line.erase(std::find(client.line.begin(), client.line.end(), &request));
   client.failures = answer.outcome == Outcome::ok ? 0 : client.failures + 1;
@@ -473,6 +504,19 @@ void Clients::end(Client& client, Place& request, const Answer& answer) {
   wake(client, rest);
 }
 
+void Clients::succeeded(const Request& request, const Answer& answer) {
+  if (request.has_value())
+    world_->triggers().learn(request.key, request.value);
+  else if (!request.is_write() && request.words.empty())
+    world_->triggers().learn(request.key, answer.value());
+  if (!request.is_write() || clients_.size() <= kTester || !clients_[kTester].tests_old_leader)
+    return;
+  news_ = {request.key, answer.by.is_none() ? request.node : answer.by};
+  if (const Client& tester = clients_[kTester];
+      tester.number != request.client && tester.line.empty() && !unaware_node().is_none())
+    wake(tester, Duration());
+}
+
 // Called for each confirmed write. Clients fall behind in an outage, and the requests with which
 // they would catch up after the last fault test little.
 void Clients::limit_overdue_writes() {
@@ -488,15 +532,14 @@ Duration Clients::rest_after(Client& client, const Request& request, Outcome out
   const Manners& manners = settings_.manners;
   if (request.is_added && outcome == Outcome::error && !retries()) return kAfterRefusal;
   if (request.is_final) return microseconds(1);
-  if (client.script.holds_write() && outcome == Outcome::ok) return {};
+  if (client.script.holds_write() && outcome == Outcome::ok)
+    return settings_.gate->pause_after(request);
   Duration rest = settings_.think;
   if (settings_.gate != nullptr && outcome != Outcome::ok && !request.is_write())
     rest = std::max(rest, settings_.gate->pause_after(request));
   if (client.script.watches()) rest = std::max(rest, manners.between_looks);
-  if (client.tests_old_leader) {
-    client.has_written_at_new_leader = !client.has_written_at_new_leader && outcome == Outcome::ok;
-    rest = client.has_written_at_new_leader ? Duration() : manners.between_tests;
-  }
+  if (client.tests_old_leader)
+    rest = request.is_write() && outcome == Outcome::ok ? Duration() : manners.between_tests;
   if (outcome != Outcome::ok && retries()) {
     const Duration grown = microseconds(kAfterAbort.us() << std::min(client.failures, 20U));
     const Duration most = std::max(manners.after_failure, manners.longest_pause);

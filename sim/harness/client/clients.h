@@ -7,8 +7,9 @@
 // pinned to a node is sent there once, with no other request open. A client with `stays` retries on
 // the same connection.
 //
-// A stale read needs a write at a new leader and then a read at the old one, often within a few
-// milliseconds. Random requests seldom do that, so one client may be dedicated to this pattern.
+// A stale read needs a confirmed write and then a read at a node that has not heard of it, often
+// within a few milliseconds. Random requests seldom do that, so one client may be dedicated to such
+// reads. It also writes at a new leader as soon as that is elected.
 #pragma once
 
 #include <cstdint>
@@ -80,7 +81,6 @@ class Clients {
     bool is_leaving = false;      // the client leaves once all its sent requests are answered
     bool stays = false;
     bool tests_old_leader = false;
-    bool has_written_at_new_leader = false;  // the client's last request was such a write
     bool is_sent_away = false;  // the node does not serve, so the client leaves despite `stays`
     bool is_shutting = false;   // the client half-closes the connection once `out` is flushed
     bool is_watched = false;    // the alarm for the timeout is set
@@ -114,6 +114,12 @@ class Clients {
     bool is_writer() const { return !script.only_reads() && !tests_old_leader; }
   };
 
+  // The newest confirmed write, until it has been read at a node that has not heard of it.
+  struct News {
+    std::string key;
+    NodeId node;  // the one that has confirmed it; none: there is no such write
+  };
+
   bool retries() const { return settings_.manners.retry != Retry::never; }
   bool may_retry(const Place& request) const;
   bool insists(const Place& request) const;
@@ -127,7 +133,8 @@ class Clients {
   void fill_pipeline(Client& client);
   bool has_next(Client& client);
   NodeId old_leader() const;
-  bool sees_two_leaders(Client& client);
+  NodeId unaware_node() const;
+  bool has_test(Client& client);
   void open(Client& client);
   void ask(Client& client);
   bool waits_for_new_cluster(Client& client);
@@ -141,6 +148,7 @@ class Clients {
   void hear(Client& client, Place& request, const RespReply& reply, NodeId by = {});
   bool renumber(Client& client, Place& request, std::string_view refusal) const;
   void end(Client& client, Place& request, const Answer& answer);
+  void succeeded(const Request& request, const Answer& answer);
   void limit_overdue_writes();
   Duration rest_after(Client& client, const Request& request, Outcome outcome) const;
 
@@ -169,6 +177,7 @@ class Clients {
   // The writes confirmed after both the last fault and the last scheduled burst.
   std::uint32_t overdue_writes_ = 0;
   bool has_written_ = false, has_read_ = false;
+  News news_;
   Time faults_over_at_ = Time::never();
   Duration longest_try_;
   bool must_recover_ = false;

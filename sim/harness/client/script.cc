@@ -80,11 +80,14 @@ void Script::pass_gate(Request& request) {
   request = {.key = std::string(key), .client = request.client, .place = request.place};
 }
 
-void Script::take_for_node(const Choice& choice, Request& request, NodeId node, bool is_read) {
+void Script::take_for_node(const Choice& choice, Request& request, NodeId node, Wish wish) {
   request.expects_absent = request.is_final = request.is_probe = false;
   request.listed = nullptr;
   request.pinned = node;
-  settings_->workload->ask(choice, drawn_++, is_read ? Wish::read : Wish::write, request);
+  settings_->workload->ask(choice, drawn_++, wish, request);
+  if (settings_->gate != nullptr && request.is_write() &&
+      !settings_->gate->key_to_read_before(request).empty())
+    settings_->workload->ask(choice, drawn_++, Wish::read, request);
 }
 
 }  // namespace quorate::sim

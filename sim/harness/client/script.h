@@ -55,7 +55,8 @@ class Script {
   // back, this gives the reads that the gate asks for, and then that write.
   void take(const Choice& choice, Request& request);
   // Fills in an extra read or write that is pinned to `node`. It is not part of the client's share.
-  void take_for_node(const Choice& choice, Request& request, NodeId node, bool is_read);
+  // A write that the WriteGate holds back becomes a read.
+  void take_for_node(const Choice& choice, Request& request, NodeId node, workload::Wish wish);
   void add_write(workload::Wish wish = workload::Wish::any);
   // Drops the rest of the client's share.
   void cut_short() { left_ = 0; }

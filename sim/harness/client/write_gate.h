@@ -13,7 +13,7 @@ class WriteGate {
 
   // Returns the key that a client must read instead of sending `write`, or "" if it may send it.
   virtual std::string_view key_to_read_before(const Request& write) const = 0;
-  // Returns how long a client waits after `read` has failed.
+  // Returns how long a client waits after `read`, if that has failed or has not let its write pass.
   virtual Duration pause_after(const Request& read) const = 0;
 };
 

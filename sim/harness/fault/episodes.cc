@@ -23,6 +23,7 @@ class EpisodePlanner {
       case Episode::failover: return failover();
       case Episode::new_member: return new_member();
       case Episode::bare_quorum: return bare_quorum();
+      case Episode::rival: return rival();
     }
   }
 
@@ -69,6 +70,29 @@ class EpisodePlanner {
     PlannedFault& cut = add_fault(FaultKind::power_cut, first_of(peers_.founders), kSwap);
     cut.lasts = part(1);
     if (!plan_.world.roles.empty()) cut.peer = group_of(peers_.nodes);
+  }
+
+  // The plan does not know who will lead, so the restart may as well hit the leader.
+  void rival() {
+    constexpr std::int64_t kAlone = 100, kAloneForMs = 500;
+    const std::uint32_t size = count_of(peers_.founders);
+    if (size < 3 || !offers_.has_fault(FaultKind::partition)) return;
+    const auto draw = [this](std::uint64_t bound, std::uint64_t nth) {
+      return Choice(plan_.world.seed).below(bound, Purpose::fault_victim, 1, nth);
+    };
+    const std::uint64_t first = draw(size, 0);
+    const Duration alone_for = milliseconds(offers_.slowed(kAloneForMs));
+    PlannedFault& link = add_fault(FaultKind::partition, peers_.leader, kLeaves);
+    link.peer = nth_of(peers_.founders, first);
+    link.lasts = part(kAlone - kLeaves) + alone_for;
+    PlannedFault& rest = add_fault(FaultKind::partition, peers_.leader, kAlone);
+    rest.lasts = alone_for;
+    if (!plan_.world.roles.empty()) rest.peer = group_of(peers_.nodes);
+    if (draw(4, 1) == 0 || !offers_.has_fault(FaultKind::crash)) return;
+    PlannedFault& restart =
+        add_fault(FaultKind::crash, nth_of(peers_.founders, first + 1 + draw(size - 1, 2)), kAlone);
+    restart.kills = true;
+    restart.restart_after = Duration();
   }
 
   // Uses the first of the kinds that the nodes are tested with.

@@ -7,10 +7,14 @@
 //   elected, and a log is truncated.
 // - new_member: A spare node is added and promoted, and a member is removed.
 //
-// One more serves the search, since a third copy hides that a node has lost a write:
+// Two more serve the search:
 //
-// - bare_quorum: A minority is away for the whole window, and the other faults hit the nodes that
-//   remain. Then those lose power, and the leader stays away while the minority returns.
+// - bare_quorum: A third copy hides that a node has lost a write. So a minority is away for the
+//   whole window, and the other faults hit the nodes that remain. Then those lose power, and the
+//   leader stays away while the minority returns.
+// - rival: A leader that is cut off all at once has lost its lease before anybody stands. So one
+//   node loses its link to the leader first, and stands while the others still follow. At the end
+//   of the window they lose theirs, too, and one of them may restart.
 #pragma once
 
 #include <span>

@@ -509,7 +509,7 @@ const PlannedFault* Faults::tip(World& world, PlannedFault& fault, Observer& obs
   return tip.has_moved ? &fault : nullptr;
 }
 
-// ---- writes that are confirmed too early
+// ---- values with too few copies
 
 bool Faults::prepare_strand(World& world, PlannedFault& fault) {
   std::vector<std::string>& confirmed = world.triggers().confirmed();
@@ -531,9 +531,11 @@ bool Faults::prepare_strand(World& world, PlannedFault& fault) {
 
 // The others may have the write in their memory, or on its way to them.
 void Faults::strand(World& world, const PlannedFault& fault, Observer& observer) {
-  if (!fault.node.is_none()) block(world, fault, /*is_lossy=*/true);
+  const NodeSet holders = fault.node.is_none() ? 0 : bit(fault.node) | fault.companions;
+  world.triggers().known().strand(fault.stranded, holders, world.now(), world.now() + fault.lasts);
+  if (holders != 0) block(world, fault, /*is_lossy=*/true);
   for (const NodeId node : EachOf{peers_in(world, fault)}) {
-    if (node == fault.node || contains(fault.companions, node) || !world.is_up(node)) continue;
+    if (contains(holders, node) || !world.is_up(node)) continue;
     world.servers().apply(effects::PowerOff{node});
     world.lose_power(node, ByteCount(), 0, 0, observer);
     world.set_alarm(world.now() + kBriefOutage, kNodeRestart + node.value());
@@ -750,6 +752,7 @@ void Faults::restart(World& world, NodeId node, Observer& observer) {
     if (faults_[index].node == node) damage_at_start(world, faults_[index], observer);
   std::erase_if(damages_, [&](std::uint32_t index) { return faults_[index].node == node; });
   world.start(node, observer);
+  world.triggers().doubt_copies();
   tell_event(world, bit(node), Moment::recovery);
 }
 

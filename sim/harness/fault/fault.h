@@ -65,9 +65,9 @@ struct PlannedFault {
   std::int64_t nth = 1;
   CallError error = CallError::eio;
   bool keeps_cache = false;
-  bool is_spared = false;                    // it keeps its place in the plan, and never strikes
-  std::uint32_t index = 0;                   // that place; Faults::begin() sets it
-  std::optional<std::uint32_t> entry;        // its place in the scenario's `faults`, unless drawn
+  bool is_spared = false;              // it keeps its place in the plan, and never strikes
+  std::uint32_t index = 0;             // that place; Faults::begin() sets it
+  std::optional<std::uint32_t> entry;  // its place in the scenario's `faults`, unless drawn
 
   // It is known from the start when it is over, at the earliest.
   bool is_timed() const { return !after && !row_of(kind).needs_cause; }
@@ -186,7 +186,7 @@ class Faults {
     bool awaits_event = false;  // its `after` has not happened yet
     bool is_armed = false;      // it waits for its moment, or has done so
     bool has_struck = false;
-    bool has_acted = false;  // it has done something that a spared one would not
+    bool has_acted = false;                   // it has done something that a spared one would not
     NoEffect no_effect = NoEffect::no_event;  // unless the world's EffectWatch confirms it
     NoEffect deviation = NoEffect::none;
   };
@@ -210,7 +210,7 @@ class Faults {
   bool find_writer(const World& world, PlannedFault& fault);
   // Chooses its subject and its receivers. False: there is no subject.
   bool prepare_action(World& world, std::uint32_t index, bool is_for_leader, Observer& observer);
-  // Looks at the writes that have just been confirmed. False: none of them can be stranded.
+  // Looks at the values for which the watch has fired. False: none of them can be stranded.
   bool prepare_strand(World& world, PlannedFault& fault);
   void strand(World& world, const PlannedFault& fault, Observer& observer);
   Seesaw& seesaw_of(std::uint32_t index);

@@ -30,8 +30,8 @@ std::string between_text(const NamedSides& sides, const Topology& topology) {
 
 std::string peer_text(const PlannedFault& fault, const Topology& topology) {
   if (!fault.peer.is_none()) {
-    const bool is_own = means_group(fault.peer) &&
-                        (candidates_for(fault.node) & ~candidates_for(fault.peer)) == 0;
+    const bool is_own =
+        means_group(fault.peer) && (candidates_for(fault.node) & ~candidates_for(fault.peer)) == 0;
     return (is_own ? "the rest of " : "") + topology.name_of(fault.peer);
   }
   std::string spared;
@@ -73,7 +73,7 @@ std::string filled_in(std::string_view blank, const PlannedFault& fault, const T
   const std::string peer = peer_text(fault, topology);
   if (blank == "node") return node;
   if (blank == "is stranded")
-    return "is durable only on " + node + ": cut off for " + in_ms(fault.lasts) +
+    return "it is durable only on " + node + ": cut off for " + in_ms(fault.lasts) +
            ", while the others" + of_role + " lose power";
   if (blank == "peer") return peer;
   if (blank == "by")

@@ -1,6 +1,6 @@
-// Detects a write that was confirmed before a majority had it on disk.
+// Detects that a value which a client knows of is on the disks of less than a majority.
 //
-// Such a write is lost only if just the right nodes fail within a millisecond or so, which random
+// Such a value is lost only if just the right nodes fail before it is copied again, which random
 // faults rarely achieve. The nodes' file formats are unknown, so this merely searches for the
 // value's bytes. The result may be wrong, so it only guides a fault. The checks decide the verdict.
 #pragma once

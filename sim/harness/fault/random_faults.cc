@@ -188,6 +188,7 @@ class Drawer {
     switch (spec_.fault) {
       case FaultKind::black_hole:
       case FaultKind::partition: return partition(fault, nth, to);
+      case FaultKind::hold: return hold(fault, nth, to);
       case FaultKind::pause: next_leader(fault, nth, to); break;
       case FaultKind::late_news: inject_amid_requests(fault); break;
       case FaultKind::fail_call: fault.error = draw_error(nth); break;
@@ -436,6 +437,21 @@ class Drawer {
     if (detail >= 5) fault.peer = NodeId();  // the node from all others
     if (detail >= 5) next_leader(fault, nth, to);
     to.push_back(fault);
+  }
+
+  // A program that gives up on a message sends its next one over a new connection. What it sends to
+  // repair that gap does the most harm if it is late, so that is often held, too.
+  void hold(PlannedFault fault, std::uint64_t nth, std::vector<PlannedFault>& to) const {
+    constexpr std::uint32_t kMostInARow = 3;
+    if (!offers_.has_files || fault.after) return to.push_back(fault);
+    if (below(2, Purpose::fault_detail, nth) == 0) fault.peer = NodeId();
+    fault.at = Time() + milliseconds(fault.at.us() / 1000);
+    to.push_back(fault);
+    for (std::uint32_t sent = below(kMostInARow, Purpose::fault_detail, 1000 + nth); sent > 0;
+         --sent) {
+      fault.after = {.node = fault.node, .did = Moment::ship, .lsn = {}, .nth = sent};
+      to.push_back(fault);
+    }
   }
 
   // The request for votes would depose the leader at once. This way it still holds its lease when

@@ -187,8 +187,9 @@ Fields<WorkloadSpec> connection_keys() {
              "four refusals",
              kElectedLeader}),
       field("tests_old_leader_percent", &WorkloadSpec::tests_old_leader_percent, percent(),
-            {"percentage of seeds in which client 2 asks only while two nodes claim to lead: it "
-             "writes at the newer leader, and then reads at the older one",
+            {"percentage of seeds in which client 2 only looks for stale reads: it reads each "
+             "confirmed write at an old leader or at a node that is cut off, and writes while two "
+             "nodes claim to lead",
              kUsersCode}),
       field(
           "gives_up_percent", &WorkloadSpec::gives_up_percent, percent(),
@@ -214,9 +215,9 @@ Fields<WorkloadSpec> workload_keys() {
   Fields<WorkloadSpec> table{{
       field("clients", &WorkloadSpec::clients, range(1, kMostClients), "how many clients"),
       field("keys", &WorkloadSpec::keys, range(1, kMostKeys), "how many keys they write to"),
-      field("active_keys", &WorkloadSpec::active_keys, whole(0, kMostKeys),
-            {"how many keys are written at a time, from the first to the last; 0: all",
-             kUsersCode}),
+      field(
+          "active_keys", &WorkloadSpec::active_keys, whole(0, kMostKeys),
+          {"how many keys are written at a time, from the first to the last; 0: all", kUsersCode}),
       field(
           "first_key", &WorkloadSpec::first_key, range(0, WorkloadSpec::kRotatedKeys - 1),
           {"the number of the first key: with 18, the keys are k18, k19, k0, k1, ...", kProcesses}),

@@ -41,7 +41,7 @@ std::string_view to_text(Procedure procedure) {
 }
 std::string_view to_text(Sites sites) { return word_of(sites, {"many", "few", "one"}); }
 std::string_view to_text(Episode episode) {
-  return word_of(episode, {"none", "catch_up", "failover", "new_member", "bare_quorum"});
+  return word_of(episode, {"none", "catch_up", "failover", "new_member", "bare_quorum", "rival"});
 }
 std::string_view to_text(CallError error) { return word_of(error, {"EIO", "ENOSPC"}); }
 std::string_view to_text(ExpectedOutcome outcome) {
@@ -49,10 +49,11 @@ std::string_view to_text(ExpectedOutcome outcome) {
 }
 std::string_view to_text(Moment moment) {
   return word_of(moment,
-                 {"append",   "sync",       "ship",      "ack",      "reply",   "commit",  "vote",
-                  "election", "truncation", "snapshot",  "transfer", "install", "start",   "repair",
-                  "action",   "probe",      "candidacy", "syncing",  "fault",   "recovery",
-                  "error", "subject",    "sending",    "receiving", "receiving_bulk", "site"});
+                 {"append",         "sync",     "ship",       "ack",      "reply",     "commit",
+                  "vote",           "election", "truncation", "snapshot", "transfer",  "install",
+                  "start",          "repair",   "action",     "probe",    "candidacy", "syncing",
+                  "fault",          "recovery", "error",      "subject",  "sending",   "receiving",
+                  "receiving_bulk", "site"});
 }
 
 }  // namespace quorate::sim

@@ -286,7 +286,7 @@ struct RandomFault {
 };
 
 // A fixed sequence of faults that exercises one replication task (sim/harness/fault/episodes.h).
-enum class Episode { none, catch_up, failover, new_member, bare_quorum };
+enum class Episode { none, catch_up, failover, new_member, bare_quorum, rival };
 
 struct RandomFaultsSpec {
   Range window_ms{0, 0};

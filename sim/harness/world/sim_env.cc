@@ -95,6 +95,7 @@ Status SimEnv::cut(ByteCount size) {
   if (fails(FaultKind::fail_write, node_.disk.fails_next_write)) return ErrorKind::io_error;
   node_.disk.cut(size);
   observer_.cut(id_, size);
+  world_.triggers_.doubt_copies();
   return Done{};
 }
 

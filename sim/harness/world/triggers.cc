@@ -14,6 +14,7 @@ void Triggers::reset(const Choice& choice) {
   watches_.clear();
   confirmed_.clear();
   newest_.clear();
+  known_ = {};
   fired_.clear();
 }
 

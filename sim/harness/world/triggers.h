@@ -14,6 +14,7 @@
 #include "core/base/ids.h"
 #include "sim/harness/spec/scenario.h"
 #include "sim/harness/world/choice.h"
+#include "sim/harness/world/known_values.h"
 #include "sim/harness/world/pipe.h"
 
 namespace quorate::sim {
@@ -49,7 +50,7 @@ struct ArmedHold {
   std::uint32_t what = 0;
 };
 
-// Fires in each step in which a write is confirmed, until it is disarmed.
+// Fires in each step in which a value may have too few copies, until it is disarmed.
 struct ArmedWatch {
   std::uint32_t what = 0;
 };
@@ -84,12 +85,23 @@ class Triggers {
   // Reports that `node` has done `did` to the records `first` to `last`. Returns whether the rest
   // of its turn is to have no effect.
   [[gnu::cold, gnu::noinline]] bool moment(NodeId node, Moment did, Lsn first = {}, Lsn last = {});
-  // Called when a node applies a write of `value`, or a client learns that the write succeeded.
+  // Fires a watch for `value`. Called when a node applies its write.
   void confirm(std::string_view value) {
     if (watches_.empty() || value.empty()) return;
     if (confirmed_.empty()) fired_.push_back(watches_.front().what);
     confirmed_.emplace_back(value);
   }
+  // Called when a client's write of `value` has succeeded, or a client has read it.
+  void learn(std::string_view key, std::string_view value) {
+    if (!watches_.empty() && !value.empty() && known_.add(key, value)) confirm(value);
+  }
+  // Called when a node may have lost what it had stored.
+  void doubt_copies() {
+    for (const KnownValues::Known& known : known_.newest()) confirm(known.value);
+  }
+  // They are followed only while a watch is armed.
+  KnownValues& known() { return known_; }
+  const KnownValues& known() const { return known_; }
   // Sets the state machine's latest value, which every later snapshot must contain; empty if it is
   // unknown. confirm() is called for it again whenever a node drops a part of its file.
   void set_newest(std::string_view value) { newest_ = value; }
@@ -115,6 +127,7 @@ class Triggers {
   std::vector<ArmedWatch> watches_;
   std::vector<std::string> confirmed_;
   std::string newest_;
+  KnownValues known_;
   std::vector<std::uint32_t> fired_;
   std::vector<NodeId> actors_;  // by `what`
 };

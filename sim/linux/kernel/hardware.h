@@ -21,6 +21,8 @@ class LinkModel {
   virtual ~LinkModel() = default;
 
   virtual Duration delay(Party /*from*/, Party /*to*/) { return microseconds(200); }
+  // Returns how much longer than delay() the TCP data takes that is sent now.
+  virtual Duration hold(Party /*from*/, Party /*to*/) { return {}; }
   // Returns the delay of TCP data and UDP datagrams within one machine.
   virtual Duration loopback_delay() { return {}; }
   // Returns a delay for each copy of a UDP datagram that arrives: none if it is lost.

@@ -52,8 +52,11 @@ void Network::transmit(Socket& from, Kind kind, std::string bytes, bool is_urgen
     if (kind == Kind::data && hooks_.links->segment_bytes() > 0)
       segment.is_on_link =
           hooks_.links->blocked_until(from.machine, from.remote_machine) <= agenda_->now;
-    if (kind == Kind::data)
+    if (kind == Kind::data) {
+      segment.arrives_at =
+          segment.arrives_at + hooks_.links->hold(from.machine, from.remote_machine);
       segment.ticket = enter_link(from.machine, from.remote_machine, segment.bytes);
+    }
   } else if (kind == Kind::data && !from.is_unix && hooks_.links->loopback_delay() > Duration()) {
     segment.arrives_at = agenda_->now + hooks_.links->loopback_delay();
   } else if (from.sent.empty() && kind != Kind::dial) {

@@ -93,7 +93,8 @@ void ClientMachines::send(const Request& request) {
   const Party machine = kFirstClient + request.client;
   if (!client.transport) {
     client.transport = make_transport(run_.machines, machine);
-    if (system().answers_within_ms == 0 &&
+    // A client that chooses a node for each request must reach all of them.
+    if (system().answers_within_ms == 0 && request.pinned.is_none() &&
         !(system().has_requests && machine == Operator::kMachine) &&
         run_.world.choice().percent(50, Purpose::program_client, request.client, 0))
       run_.machines.place_client(machine, request.node.value());

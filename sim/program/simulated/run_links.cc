@@ -57,19 +57,23 @@ void RunLinks::begin_disturbance(Party client, FaultKind how, Time until) {
 std::uint64_t RunLinks::draw_for(Party from, Party to) { return world_.link(from, to).messages++; }
 
 Duration RunLinks::delay(Party from, Party to) {
-  Link& link = world_.link(from, to);
-  if (link.hold_us > 0) world_.note({FaultKind::hold, from, to});
+  const Link& link = world_.link(from, to);
   if (world_.now() < link.slow_until) world_.note({FaultKind::delay, from, to});
   return microseconds(world_.choice().in(world_.settings().network.delay, Purpose::delay,
                                          whom_of_link(from, to), draw_for(from, to)) +
-                      std::exchange(link.hold_us, 0) +
                       (world_.now() < link.slow_until ? link.slow_us : 0));
+}
+
+Duration RunLinks::hold(Party from, Party to) {
+  const Duration by = microseconds(std::exchange(world_.link(from, to).hold_us, 0));
+  if (by > Duration()) world_.note({FaultKind::hold, from, to});
+  return by;
 }
 
 // One delay for each copy of the datagram that arrives. The datagrams of clients always arrive
 // once, so that clients need no retries.
 std::vector<Duration> RunLinks::datagram_delays(Party from, Party to) {
-  std::vector<Duration> delays{delay(from, to)};
+  std::vector<Duration> delays{delay(from, to) + hold(from, to)};
   if (is_client(from) || is_client(to)) return delays;
   const Link& link = world_.link(from, to);
   auto drawn = [&, nth = kDrawsPerDatagram * link.messages](std::int64_t bound) mutable {

@@ -22,6 +22,7 @@ class RunLinks final : public LinkModel {
   void cut_off(NodeId node);
 
   Duration delay(Party from, Party to) override;
+  Duration hold(Party from, Party to) override;
   std::vector<Duration> datagram_delays(Party from, Party to) override;
   Time blocked_until(Party from, Party to) const override;
   bool detects_dead_host(Party from, Party to) const override;

@@ -36,6 +36,11 @@ void RunObserver::did(Party machine, Moment what) {
   if (is_client(machine)) return;
   if (what == Moment::truncation && world_.now() >= serves_from_[NodeId(machine)])
     has_shortened_file_ = true;
+  if (what == Moment::truncation) may_have_lost_ |= bit(NodeId(machine));
+  if (what == Moment::sync && contains(may_have_lost_, NodeId(machine))) {
+    may_have_lost_ &= ~bit(NodeId(machine));
+    world_.triggers().doubt_copies();
+  }
   if (what != Moment::syncing)
     instants_.push_back(run_.in_world(run_.kernel.now()) + microseconds(1));
   if (world_.triggers().has_moments()) world_.moment(NodeId(machine), what);

@@ -73,6 +73,9 @@ class RunObserver final : public GapCollector {
   std::vector<Time> instants_;
   std::uint64_t bytes_sent_ = 0;
   bool is_last_caller_node_ = false, has_shortened_file_ = false;
+  // The nodes that have shortened, renamed or removed a file since their last sync. Until the next
+  // one, the power loss of `strand` would bring back what they have lost.
+  NodeSet may_have_lost_ = 0;
   // A node serves from its first answer to a client, or `failover_ms` after its start, until
   // SIGTERM.
   PerNode<Time> serves_from_{};

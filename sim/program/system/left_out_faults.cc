@@ -37,10 +37,11 @@ void leave_out(const std::vector<std::string>& names, const Place& at, Offers& o
   const bool lacks_crashes = (all & bit_of(crash)) != 0;
   const bool lacks_power_losses = lacks_crashes || !offers.has_power_losses;
   // After an error of its disk a node may exit, or be restarted by an operator.
-  for (const FaultRow& row : kFaultRows)
-    if ((row.may_end_node && lacks_crashes) || (row.needs_power_loss && lacks_power_losses) ||
-        (row.left_out_with & all) != 0)
-      all |= bit_of(row.kind);
+  for (FaultKindSet before = ~all; std::exchange(before, all) != all;)
+    for (const FaultRow& row : kFaultRows)
+      if ((row.may_end_node && lacks_crashes) || (row.needs_power_loss && lacks_power_losses) ||
+          (row.left_out_with & all) != 0)
+        all |= bit_of(row.kind);
   if ((all & bit_of(fail_sync)) != 0 && (all & bit_of(disk_full)) != 0) all |= bit_of(fail_call);
   for (const FaultRow& row : kFaultRows)
     if ((all & bit_of(row.kind)) != 0)

@@ -5,7 +5,7 @@ end_to_end_tests += {'sim/program/tests': [
   'drills', 'elsewhere', 'env_files', 'examples', 'exercise', 'fault_effects', 'first_runs',
   'first_starts', 'generated_systems', 'hangs', 'holds', 'http', 'image_archives', 'init', 'inside',
   'job_queues', 'kept_snapshot', 'known', 'limits', 'lives', 'log_lines', 'lost_processes',
-  'long_values', 'migration', 'onboarding',
+  'long_values', 'migration', 'near_misses', 'onboarding',
   'own_checks', 'own_solution', 'own_store', 'packs', 'printed_commands', 'program_format', 'programs',
   'projects', 'read_backs', 'real', 'recovery', 'replicas', 'request_kinds', 'results', 'roles',
   'runtimes', 'sabotage', 'screens', 'searches', 'seen_failures', 'shrinks', 'sites', 'starts',

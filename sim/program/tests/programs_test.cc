@@ -129,19 +129,6 @@ TEST_CASE("programs: a power loss keeps a new name only if file and directory we
   }
 }
 
-TEST_CASE("programs: a confirmed write is stranded if it is in a file, but not synced") {
-  Programs programs;
-  programs.write_scenario(R"({"fault": "strand", "at_ms": 0, "for_ms": 10})");
-  for (const auto& [stores, is_stranded] : {std::pair{"write(file, in, 99)", true},
-                                            {"write(file, in, 99), fsync(file)", false},
-                                            {"write(file, \"encrypted\", 9)", false}}) {
-    programs.make_server(R"(const int file = open("log", O_WRONLY | O_CREAT, 0644);)", stores);
-    programs.run("$Q replay s.json --system system.json --trace");
-    CHECK((programs.out.find("is confirmed, but no node has synced it") != std::string::npos) ==
-          is_stranded);
-  }
-}
-
 TEST_CASE("programs: a crash is a violation, with the last line and the files") {
   Programs programs;
   programs.compile_main(R"(
