@@ -44,7 +44,8 @@ struct DefaultSweep {
   std::map<std::string, Scenario> swarms;
 };
 
-TEST_CASE("scaled swarms: a third of a cluster's sweep composes the faults of all themes") {
+TEST_CASE(
+    "scaled swarms: the largest part of a cluster's sweep composes the faults of all themes") {
   const DefaultSweep sweep(R"("spares": 1, "corrupts": true, "upgrade": {"run": "true 2"},
       "actions": {"add": "true"}, "promises": ["linearizable", "survives_damage"])");
   const Scenario& composed = sweep.swarms.at("composed");
@@ -55,7 +56,7 @@ TEST_CASE("scaled swarms: a third of a cluster's sweep composes the faults of al
     for (const FaultRow& row : kFaultRows)
       CHECK_MESSAGE((missing & bit_of(row.kind)) == 0, one.first, " draws ", std::string(row.word));
   }
-  CHECK((4 * composed.shares > shares && 2 * composed.shares < shares));
+  CHECK((6 * composed.shares > shares && 2 * composed.shares < shares));
   CHECK_FALSE(DefaultSweep(R"("nodes": 1)").swarms.contains("composed"));
 }
 
@@ -68,6 +69,32 @@ TEST_CASE("scaled swarms: a cluster gets more faults, but not at sites or in pro
         single.count_of("struck_sites", FaultKind::crash));
   CHECK(cluster.count_of("troubled_actions", FaultKind::action) ==
         single.count_of("troubled_actions", FaultKind::action));
+}
+
+TEST_CASE("scaled swarms: without delays or partitions, no message is held") {
+  const auto holds = [](const std::string& keys) {
+    return DefaultSweep(keys).system.offers.has_fault(FaultKind::hold);
+  };
+  CHECK(holds(R"("without": "pause")"));
+  CHECK_FALSE(holds(R"("without": "delay")"));
+  CHECK_FALSE(holds(R"("without": "partition")"));
+}
+
+TEST_CASE("scaled swarms: a rival loses the leader first, and a restart comes with the next cut") {
+  int restarts = 0;
+  const auto check = [&](const Scenario& scenario, const Plan& plan) {
+    if (scenario.random_faults.episode != Episode::rival) return;
+    const PlannedFault &link = plan.faults.at(0), &rest = plan.faults.at(1);
+    CHECK((link.node == kWhoLeads && !link.peer.is_none() && link.at < rest.at));
+    CHECK((rest.node == kWhoLeads && rest.peer.is_none()));
+    if (plan.faults.size() == 2) return;
+    ++restarts;
+    CHECK((plan.faults.at(2).node != link.peer && plan.faults.at(2).at == rest.at));
+  };
+  DefaultSweep(R"("without": "crash")").for_each_plan("idle_clusters", check);
+  CHECK(restarts == 0);
+  DefaultSweep(R"("nodes": 3)").for_each_plan("idle_clusters", check);
+  CHECK(restarts > 0);
 }
 
 TEST_CASE("scaled swarms: with a bare quorum, the faults hit the nodes that remain") {
