@@ -137,6 +137,7 @@ const Scenario& draw_settings(const Scenario& given, std::uint64_t seed, Plan& p
 Time expected_end_of_faults(const Plan& plan) {
   Time end;
   for (const PlannedFault& fault : plan.faults) {
+    if (row_of(fault.kind).needs_cause) continue;  // most runs never meet it
     const Duration aftermath = row_of(fault.kind).lingers ? fault.by : Duration();
     end = std::max(end, fault.at + fault.restart_after.value_or(fault.lasts) + aftermath);
   }
