@@ -86,11 +86,11 @@ constexpr SwarmRow kSwarmRows[] = {
     {"troubled_actions", 3, 6},
     {"lost_processes", 3, 3, false, true},
     {"crashes", 3, 8},
-    {"full_pipelines", 0, 14},
+    {"full_pipelines", 0, 12},
     {"broken_streams", 0, 4},
     {"lagging_nodes", 5, 5},
     {"catch_ups", 0, 6},
-    {"old_messages", 0, 18},
+    {"old_messages", 0, 14},
     {"idle_clusters", 0, 5},
     {"dense", 4, 4},
     {"quorums", 2, 4},
@@ -105,7 +105,7 @@ constexpr SwarmRow kSwarmRows[] = {
     {"long_runs", 3, 5},
     {"long_values", 8, 18, false, true},  // about a tenth of the sweep
     {"union_swarm", 2, 3, true},
-    {"composed", 0, 36},  // about a fifth of the sweep
+    {"composed", 0, 40},  // about a quarter of the sweep
     {"short_reigns"},
     {"each_restart", 1, 1, false, true, "tour"},
 };

@@ -440,16 +440,28 @@ class Drawer {
   }
 
   // A program that gives up on a message sends its next one over a new connection. What it sends to
-  // repair that gap does the most harm if it is late, so that is often held, too.
+  // repair that gap does the most harm if it is late, so that is often held, too. Or else the
+  // sender is killed, so that the message outlives it.
   void hold(PlannedFault fault, std::uint64_t nth, std::vector<PlannedFault>& to) const {
     constexpr std::uint32_t kMostInARow = 3;
     if (!offers_.has_files || fault.after) return to.push_back(fault);
     if (below(2, Purpose::fault_detail, nth) == 0) fault.peer = NodeId();
     fault.at = Time() + milliseconds(fault.at.us() / 1000);
     to.push_back(fault);
+    fault.after = {.node = fault.node, .did = Moment::ship, .lsn = {}};
+    if (draws(FaultKind::crash) && below(2, Purpose::fault_detail, 2000 + nth) == 0) {
+      PlannedFault& kill = to.emplace_back();
+      kill.at = fault.at;
+      kill.after = fault.after;
+      kill.after->nth = nodes_;  // by then it has sent something to each peer
+      kill.node = kWhoActed;
+      kill.kills = true;
+      kill.restart_after = Duration();
+      return;
+    }
     for (std::uint32_t sent = below(kMostInARow, Purpose::fault_detail, 1000 + nth); sent > 0;
          --sent) {
-      fault.after = {.node = fault.node, .did = Moment::ship, .lsn = {}, .nth = sent};
+      fault.after->nth = sent;
       to.push_back(fault);
     }
   }

@@ -56,7 +56,7 @@ TEST_CASE(
     for (const FaultRow& row : kFaultRows)
       CHECK_MESSAGE((missing & bit_of(row.kind)) == 0, one.first, " draws ", std::string(row.word));
   }
-  CHECK((6 * composed.shares > shares && 2 * composed.shares < shares));
+  CHECK((5 * composed.shares > shares && 2 * composed.shares < shares));
   CHECK_FALSE(DefaultSweep(R"("nodes": 1)").swarms.contains("composed"));
 }
 
