@@ -264,7 +264,7 @@ TEST_CASE_FIXTURE(Fronts,
 
 TEST_CASE_FIXTURE(Fronts, "evidence: stuck nodes of a job queue leave a sweep undecided" *
                               Needs{"python3"}) {
-  system.merge_patch(Json::parse(R"({"workload": "jobs", "client": {
+  system.merge_patch(Json::parse(R"({"workload": "jobs", "max_value_bytes": null, "client": {
       "write": "PUT http://{address}:8080/{key} done", "read": "GET http://{address}:8080/"}})"));
   scenario["workload"].erase("keys");
   scenario["workload"].erase("reads_percent");

@@ -38,7 +38,7 @@ const std::string kRestarts = R"("restarts": true, "drills": [], )";
 
 TEST_CASE_FIXTURE(Worker, "verdicts: `ok_exits` or `ready` exposes a dead worker behind a pipe") {
   CHECK(sweep(kRestarts + R"("run": "sh ./locks.sh")") == 1);
-  const std::string piped = kRestarts + R"("run": "sh -c 'sh {here}/locks.sh 2>&1 | tee log'")";
+  const std::string piped = kRestarts + R"("run": "sh -c 'sh {here}/locks.sh 2>&1 | tee -a log'")";
   REQUIRE(sweep(piped) == 0);
   CHECK(warns_of("unobserved_role"));
   for (const char* key : {R"(, "ok_exits": [])", R"(, "ready": "sh -c '! grep exists log'")"}) {
