@@ -183,7 +183,7 @@ Prepared ProgramKind::prepare(const std::vector<Scenario>& scenarios) const {
   };
   add_failure(without_faults.file, Trials::quick);
   if (std::ranges::any_of(scenarios, [this](const Scenario& one) {
-        return draws_large_values(one) && asks_for_dear_values(one);
+        return draws_large_values(one) && asks_for_costly_values(one);
       }))
     add_failure(kLongValues, Trials::all);
   if (const auto& limit = find_value_sizes().limit) prepared.late = {kLongValues, limit->late_work};
@@ -251,7 +251,7 @@ const ValueSizes& ProgramKind::find_value_sizes(Trials trials) const {
   return value_sizes_[trials] = all;
 }
 
-bool ProgramKind::asks_for_dear_values(const Scenario& scenario) const {
+bool ProgramKind::asks_for_costly_values(const Scenario& scenario) const {
   const std::int64_t bytes = scenario.workload.value_bytes.max;
   return scenario.file == kLongValues ||
          (bytes > ValueSizes::kFirstTrialBytes && bytes > find_value_sizes().longest_cheap());
@@ -265,7 +265,7 @@ void ProgramKind::fit_values(Scenario& scenario) const {
   if (!draws_large_values(scenario) || scenario.offers.most_value_bytes != INT64_MAX) return;
   const ValueSizes& quick = find_value_sizes();
   scenario.offers.most_value_bytes = quick.longest_cheap();
-  if (!asks_for_dear_values(scenario)) return;
+  if (!asks_for_costly_values(scenario)) return;
   const ValueSizes& all = find_value_sizes(Trials::all);
   scenario.offers.most_value_bytes = all.longest;
   if (scenario.file != kLongValues || !quick.limit || !quick.limit->has_untried) return;
@@ -422,7 +422,8 @@ std::string ProgramKind::remedy_for(const Scenario& scenario, const Violated& vi
       is_amid_data ? FirstData::kLongestValue : scenario.workload.value_bytes.max;
   if (longest > FirstData::kShortestValue)
     if (const auto& failure =
-            find_value_sizes(asks_for_dear_values(scenario) ? Trials::all : Trials::quick).failure;
+            find_value_sizes(asks_for_costly_values(scenario) ? Trials::all : Trials::quick)
+                .failure;
         failure && longest > failure->working)
       return "values of " + reports::counted(failure->working, "byte") +
              R"( still work; if the system and its client are not meant for longer ones, set )"

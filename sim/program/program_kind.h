@@ -81,8 +81,8 @@ class ProgramKind final : public NodeKind {
   NodeSet find_applying_nodes() const;
   const std::vector<std::uint64_t>& find_harmless_signs() const;
   const ServingTrials& find_serving_nodes() const;
-  // Returns whether the scenario has dear values in all its runs, and not only in variations.
-  bool asks_for_dear_values(const Scenario& scenario) const;
+  // Returns whether the scenario has costly values in all its runs, and not only in variations.
+  bool asks_for_costly_values(const Scenario& scenario) const;
   void fit_values(Scenario& scenario) const;
   const std::vector<Site>& find_sites() const;
   PreflightCache cache(const std::string& question) const;

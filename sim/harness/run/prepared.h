@@ -33,9 +33,9 @@ struct FailedTrial {
   std::uint64_t seed = 0;
 };
 
-// A scenario whose trials and runs are dear. The default sweep neither fits it nor runs it until it
-// has done enough other work (schedule.h). If NodeKind::fit() then leaves it no random faults, it
-// has become a trial that fails with its own seed.
+// A scenario whose trials and runs are costly. The default sweep neither fits it nor runs it until
+// it has done enough other work (schedule.h). If NodeKind::fit() then leaves it no random faults,
+// it has become a trial that fails with its own seed.
 struct LateScenario {
   std::string name;        // one of NodeKind::scenarios()
   std::uint64_t work = 0;  // an estimate for fit() and the first run, as in RunResult::cost()

@@ -383,7 +383,7 @@ std::vector<double> Schedule::runs_owed(std::int64_t elapsed_us) const {
 void Schedule::played(const PlannedRun& run, std::int64_t took_us, std::uint64_t work) {
   Lane& lane = lanes_[run.scenario];
   if (lane.runs < kFirstStage) lane.first_events += work;
-  // A run that has died has counted nothing. A late scenario's first run also stands for its
+  // A run that has died has counted nothing. A late scenario's first run also pays for its
   // trials.
   lane.work += std::max(work > 0 ? work : most_work_, std::exchange(lane.late_work, 0));
   most_work_ = std::max(most_work_, work);

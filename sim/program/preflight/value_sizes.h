@@ -22,7 +22,7 @@ struct ValueSizes {
     bool is_violation = false;  // otherwise it is a crash that `restarts` excuses
   };
 
-  // If long values are dear (value_costs.h).
+  // If long values are costly (value_costs.h).
   struct Limit {
     std::int64_t bytes = 0;       // the longest value of all swarms but `long_values`
     std::uint64_t late_work = 0;  // see LateScenario::work
