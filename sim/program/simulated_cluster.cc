@@ -68,7 +68,7 @@ std::string wrong_address(Kernel& kernel, const Endpoint& asked) {
 
 Machines& SimulatedCluster::make_machines(MachineEvents& events) {
   simulated_.reset();
-  copies_ = ValueCopies(run().plan->world.nodes);
+  copies_ = {};
   const std::uint64_t seed = run().plan->world.seed - run().scenario->salt;
   const std::int64_t number = warm_up_for(*run().scenario, seed);
   WarmUps& warm_ups = warm_ups_(run());
@@ -79,6 +79,9 @@ Machines& SimulatedCluster::make_machines(MachineEvents& events) {
   remark_on_warm_up_ = chosen.remark;
   simulated_ = std::make_unique<SimulatedMachines>(*bed_, run(), events, run_recorder_,
                                                    options_.traces_calls);
+  if (std::ranges::contains(run().plan->faults, FaultKind::strand, &PlannedFault::kind))
+    for (const NodeId node : EachOf{run().world->nodes()})
+      copies_.add_node(simulated_->kernel().machines.at(node.value()).disk);
   if (run_recorder_ != nullptr) {
     *run_recorder_ = {};
     run_recorder_->warmed_up(bed_->warm_up(), bed_->system);

@@ -23,7 +23,7 @@ class StoredText {
   // encoded string. REQUIRES: `text` is not empty.
   StoredText(std::string_view text, Encoding encoding);
 
-  // Returns the offset of a match. One that goes on with a byte of `not_next` does not count, so
+  // Returns the offset of a match. One that continues with a byte of `not_next` does not count, so
   // that "c1.1" is not found in "c1.12".
   std::optional<std::size_t> find_in(std::string_view bytes, std::string_view not_next = {}) const;
 

@@ -5,8 +5,10 @@
 // PostgreSQL.
 #pragma once
 
+#include <memory>
 #include <optional>
 #include <string_view>
+#include <vector>
 
 #include "sim/harness/world/servers.h"
 #include "sim/linux/kernel/file_system.h"
@@ -16,7 +18,8 @@ namespace quorate::sim::program {
 
 class ValueCopies {
  public:
-  explicit ValueCopies(std::uint32_t nodes = 0) : searches_left_(kSearchesPerNode * nodes) {}
+  // Begins a run, whose values can't be in any page that `disk` has now.
+  void add_node(const FileSystem& disk);
 
   // A copy counts only while readers see it, in a file that has a name. It misses one that spans
   // two pages.
@@ -25,7 +28,12 @@ class ValueCopies {
  private:
   static constexpr std::uint32_t kSearchesPerNode = 8;
 
-  std::uint32_t searches_left_;  // while `encoding_` is unknown
+  Servers::Copy search(const FileSystem& disk, const StoredText& text) const;
+
+  std::uint32_t searches_left_ = 0;  // while `encoding_` is unknown
+  // Sorted. A file copies such a page before it changes it. To skip them keeps a run with 16 MB of
+  // old data from taking three times as long.
+  std::vector<std::shared_ptr<Contents::Page>> old_pages_;
   std::optional<Encoding> encoding_;
 };
 
