@@ -75,6 +75,7 @@ Checker& ProgramCluster::begin(const RunContext& run) {
         {status_->leader(role), status_->term(role)}, {}, status_->leader(role)};
   have_nodes_talked_ = has_node_answered_ = false;
   contacted_nodes_ = 0;
+  held_until_ = {};
   partners_ = machines_->warm_up().partners;
   printed_terms_ = {};
   last_lines_ = {};

@@ -31,7 +31,9 @@ class ProgramCluster : public BlackBoxCluster, FormatFaults, protected MachineEv
   ExtraLoad extra_load(Time faults_over_at) override;
   bool continues_at_end(const Aftermath& aftermath) override;
   Time connections_resume_at() const override { return machines_->facts().connections_resume_at(); }
-  Time disturbed_until() const override { return final_actions_->disturbed_until(); }
+  Time disturbed_until() const override {
+    return std::max(final_actions_->disturbed_until(), held_until_);
+  }
   NodeSet never_removed() const override { return status_->never_removed(); }
   void add_coverage(Coverage& to) const override;
   std::string asked_words(const Request& request, bool is_try) const override;
@@ -90,6 +92,7 @@ class ProgramCluster : public BlackBoxCluster, FormatFaults, protected MachineEv
   void asserted(Party machine, const std::string& process, std::string_view line) override;
   void exited(Party machine, const Exit& exit) override { exits_.emplace_back(machine, exit); }
   void transmitted(Party from, Party to) override;
+  void held_message(Time until) override { held_until_ = std::max(held_until_, until); }
   void disk_error(NodeId node, DiskError error) override { status_->disk_error(node, error); }
   void delayed(NodeId node, Time until) override { status_->delayed(node, until); }
   void lost_process(NodeId node, CommandId command) override {
@@ -135,6 +138,7 @@ class ProgramCluster : public BlackBoxCluster, FormatFaults, protected MachineEv
   PerNode<std::optional<std::uint64_t>> printed_terms_{};  // from each node's last line `leads`
   PerNode<LastLine> last_lines_;
   Partners partners_;
+  Time held_until_;  // when the last held message arrives
   bool have_nodes_talked_ = false, has_node_answered_ = false;
   bool is_serving_unknown_ = false;  // no trial has shown which of several nodes take writes
   NodeSet contacted_nodes_ = 0;      // by any machine that is not a node

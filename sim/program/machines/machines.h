@@ -45,6 +45,8 @@ class MachineEvents : public ProgramEvents {
   virtual void disk_error(NodeId node, DiskError error) = 0;
   // A fault delays the node's threads until that time.
   virtual void delayed(NodeId node, Time until) = 0;
+  // The fault `hold` delays a message until that time.
+  virtual void held_message(Time /*until*/) {}
   // A fault has killed a process of that command.
   virtual void lost_process(NodeId node, CommandId command) = 0;
   // The fault client_crash has begun, and the client is to be killed.
@@ -55,8 +57,8 @@ class MachineEvents : public ProgramEvents {
   // Returns whether the nodes are working against a time limit, so that a backend must not skip any
   // time.
   virtual bool is_timed() const = 0;
-  // Returns whether the run's last checks have begun. From then on no datagram is lost, late or
-  // repeated.
+  // Returns whether the run's last checks have begun. From then on no message is held, and no
+  // datagram is lost, late or repeated.
   virtual bool is_ending() const = 0;
 };
 

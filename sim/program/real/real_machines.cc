@@ -245,6 +245,8 @@ std::optional<Deadline> RealMachines::admit(Party from, Party to, bool has_data,
     return world_.choice().in(range, Purpose::delay, link.whom, link.messages++);
   };
   if (is_udp && now() < link.lossy_until && draw(Range{0, 2}) == 0) return {};
+  if (link.hold_us > 0 && events_.is_ending()) link.hold_us = 0;
+  if (link.hold_us > 0) events_.held_message(now() + microseconds(link.hold_us));
   const std::int64_t us = draw(world_.settings().network.delay) + std::exchange(link.hold_us, 0) +
                           (now() < link.slow_until ? link.slow_us : 0);
   return Deadline(clients_.sent(now(), from, to), microseconds(us));

@@ -64,9 +64,14 @@ Duration RunLinks::delay(Party from, Party to) {
                       (world_.now() < link.slow_until ? link.slow_us : 0));
 }
 
+// On an idle link the message may come long after the fault has begun.
 Duration RunLinks::hold(Party from, Party to) {
   const Duration by = microseconds(std::exchange(world_.link(from, to).hold_us, 0));
-  if (by > Duration()) world_.note({FaultKind::hold, from, to});
+  if (by == Duration() || run_.events.is_ending()) return {};
+  world_.note({FaultKind::hold, from, to});
+  run_.events.held_message(world_.now() + by);
+  trace_.tell(from, "a message to " + run_.kernel.machines.at(to).name + " is held until " +
+                        reports::virtual_time((world_.now() + by).us()));
   return by;
 }
 

@@ -33,7 +33,7 @@ struct Copies : Programs {
                             kOpensLog, holders, then_at_node_2),
                 R"(if (strstr(in, "GET")) answer = "$16\r\nc1.0............\r\n")");
     write("system.json", R"({"nodes": 3, "run": "./node", "env": {"ID": "{id}"},
-        "client": "resp://{address}:6379", "warm_up_ms": 20})");
+        "client": "resp://{address}:6379"})");
   }
   bool strands(const std::string& workload) {
     write("s.json", R"({"network": {"split_percent": 0}, "workload": )" + workload +
@@ -115,6 +115,23 @@ TEST_CASE("near misses: a hold spares the dial, so that a later message overtake
   programs.run("$Q replay s.json --system system.json --trace");
   REQUIRE(programs.says("word 1"));
   CHECK(programs.out.find("word 2") < programs.out.find("word 1"));
+}
+
+TEST_CASE("near misses: a hold on an idle link does not delay the final checks") {
+  Programs programs;
+  programs.make_server("", R"(if (strstr(in, "ask")) {
+      const int peer = socket(AF_INET, SOCK_STREAM, 0);
+      setsockopt(peer, SOL_SOCKET, SO_RCVTIMEO, &(struct timeval){0, 100000}, 16);
+      connect(peer, &(struct sockaddr_in){AF_INET, htons(6379), {htonl(0x7f000102)}}, 16);
+      if (write(peer, "ping", 4), read(peer, in, 9) < 0) answer = "late\n";
+    })");
+  programs.write("check.sh", R"(exec 3<>/dev/tcp/127.0.1.1/6379; echo ask >&3; read word <&3
+      [ "$word" != late ])");
+  programs.write("system.json", R"({"nodes": 2, "run": "./node", "warm_up_ms": 10,
+      "finally": "bash {here}/check.sh"})");
+  programs.write("s.json", R"({"network": {"split_percent": 0}, "faults": [
+      {"fault": "hold", "node": "node-1", "at_ms": 10, "by_us": 200000}]})");
+  CHECK_MESSAGE(programs.run("$Q replay s.json --system system.json") == 0, programs.out);
 }
 
 }  // namespace quorate::sim::program::near_misses_test
