@@ -129,7 +129,7 @@ TEST_CASE("raft: a write that is confirmed too early is stranded, and no other")
             "sweep strand.json --seeds 10 --keep-going --mistake acks_before_sync")["violations"] >=
         8);
   CHECK(raft.run("./raft replay strand.json --trace --mistake acks_before_sync") == 1);
-  CHECK(raft.out.find(" is confirmed, but is durable only on node-") != std::string::npos);
+  CHECK(raft.out.find(", but it is durable only on node-") != std::string::npos);
   CHECK(raft.json("replay strand.json")["never_struck"].size() == 1);
 }
 

@@ -254,7 +254,9 @@ void Clients::open(Client& client) {
   } else {
     client.script.take_for_node(world_->choice(), request, unaware, workload::Wish::read);
     if (request.words.empty()) request.key = news_.key;
-    news_ = {};
+    // One write at a new leader is enough for all reads at the old one.
+    if (!news_.is_of_tester || news_.node != world_->who_leads(asked_) || unaware != old_leader())
+      news_ = {};
   }
   if (request.is_write()) world_->triggers().known().forget(request.key);
   request.is_added = is_added || client.script.holds_write();
@@ -271,7 +273,7 @@ void Clients::open(Client& client) {
   request.began_at = client.tried_at = world_->now();
   request.gives_up_at = world_->now() + client.timeout + settings_.manners.patience;
   // Most nodes that are cut off never answer, and the client must be free for the next election.
-  if (!unaware.is_none() && unaware != old_leader())
+  if (!unaware.is_none() && unaware != old_leader() && settings_.manners.has_hasty)
     request.gives_up_at = world_->now() + settings_.manners.between_tests;
   watch(client);
   move_to(client, request.pinned);
@@ -511,7 +513,7 @@ void Clients::succeeded(const Request& request, const Answer& answer) {
     world_->triggers().learn(request.key, answer.value());
   if (!request.is_write() || clients_.size() <= kTester || !clients_[kTester].tests_old_leader)
     return;
-  news_ = {request.key, answer.by.is_none() ? request.node : answer.by};
+  news_ = {request.key, answer.by.is_none() ? request.node : answer.by, request.client == kTester};
   if (const Client& tester = clients_[kTester];
       tester.number != request.client && tester.line.empty() && !unaware_node().is_none())
     wake(tester, Duration());

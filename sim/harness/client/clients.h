@@ -118,6 +118,7 @@ class Clients {
   struct News {
     std::string key;
     NodeId node;  // the one that has confirmed it; none: there is no such write
+    bool is_of_tester = false;
   };
 
   bool retries() const { return settings_.manners.retry != Retry::never; }

@@ -203,10 +203,7 @@ class Drawer {
       case FaultKind::power_cut:  // mostly of all machines
         if (nodes_ == 1 || below(4, Purpose::fault_detail, nth) != 0) fault.peer = NodeId();
         break;
-      case FaultKind::disk_full:
-        fault.room = ByteCount(static_cast<std::uint64_t>(
-            choice_.in(spec_.room_bytes, Purpose::fault_room, whom_, nth)));
-        break;
+      case FaultKind::disk_full: fault.room = draw_room(nth); break;
       case FaultKind::upgrade:
         if (nth >= nodes_) return;
         take_in_turn(fault, nth);
@@ -256,6 +253,11 @@ class Drawer {
       return Time(choice_.in(window_us_, Purpose::fault_at, whom_, nth));
     const std::uint32_t within = 400'000u >> below(11, Purpose::fault_at, 2000 + nth);
     return bunch_ + microseconds(offers_.slowed(below(within, Purpose::fault_at, nth)));
+  }
+
+  ByteCount draw_room(std::uint64_t nth) const {
+    return ByteCount(
+        static_cast<std::uint64_t>(choice_.in(spec_.room_bytes, Purpose::fault_room, whom_, nth)));
   }
 
   // Each error is left out together with the fault that it resembles.
