@@ -4,6 +4,7 @@
 #include <charconv>
 
 #include "sim/support/json/json_text.h"
+#include "sim/support/text/hex.h"
 #include "sim/support/text/utf8.h"
 
 namespace quorate::reports {
@@ -28,13 +29,8 @@ bool is_plain(std::string_view text) {
 
 JsonValue bytes_json(std::optional<std::string_view> text) {
   if (!text || is_plain(*text)) return text;
-  constexpr char kDigits[] = "0123456789abcdef";
   std::string hex(kBytes);
-  for (const char c : *text) {
-    const auto byte = static_cast<unsigned char>(c);
-    hex += kDigits[byte >> 4];
-    hex += kDigits[byte & 15];
-  }
+  for (const char c : *text) hex += in_hex(static_cast<unsigned char>(c), 2);
   return hex;
 }
 

@@ -12,6 +12,7 @@
 #include "reports/text/violation_text.h"
 #include "sim/support/endings/source_line.h"
 #include "sim/support/json/json_text.h"
+#include "sim/support/text/hex.h"
 #include "sim/support/text/utf8.h"
 #include "sim/support/text/words.h"
 
@@ -22,14 +23,13 @@ using sim::reading::JsonList;
 using Json = sim::reading::JsonObject;
 
 std::string uri_of(const std::string& path) {
-  constexpr std::string_view kDigits = "0123456789ABCDEF";
   std::string uri = path.starts_with('/') ? "file://" : "";
   for (const char c : path) {
     const auto byte = static_cast<unsigned char>(c);
     if (std::isalnum(byte) != 0 || std::string_view("/-._~").contains(c))
       uri += c;
     else
-      uri += {'%', kDigits[byte >> 4], kDigits[byte & 15]};
+      uri += '%' + in_hex(byte, 2, HexCase::upper);
   }
   return uri;
 }

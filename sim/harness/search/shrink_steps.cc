@@ -13,6 +13,7 @@
 #include "sim/harness/search/wider_faults.h"
 #include "sim/harness/world/digest.h"
 #include "sim/support/json/scenario_error.h"
+#include "sim/support/text/hex.h"
 #include "sim/support/text/utf8.h"
 
 namespace quorate::sim {
@@ -63,10 +64,6 @@ std::uint8_t mark_of_check(std::string_view check) {
 }
 
 std::string ShrunkName::text() const {
-  const auto hex = [](std::uint8_t byte) {
-    constexpr std::string_view kDigits = "0123456789abcdef";
-    return std::string{kDigits[byte / 16U], kDigits[byte % 16U]};
-  };
   const std::vector<const Simplification*> all = lettered_steps();
   std::string name = original + '@' + std::to_string(seed) + ':';
   for (const std::size_t fault : faults)
@@ -75,7 +72,7 @@ std::string ShrunkName::text() const {
     name += static_cast<char>('a' + (std::ranges::find(all, step.simplification) - all.begin()));
     if (step.copy > 0) name += std::to_string(step.copy);
   }
-  return name + '-' + hex(checksum) + hex(check_mark);
+  return name + '-' + reports::in_hex(checksum, 2) + reports::in_hex(check_mark, 2);
 }
 
 std::optional<ShrunkName> ShrunkName::parse(std::string_view text) {

@@ -1,10 +1,10 @@
 #include "sim/linux/calls/table.h"
 
 #include <array>
-#include <charconv>
 
 #include "sim/linux/calls/timers.h"
 #include "sim/support/text/wording.h"
+#include "sim/support/text/words.h"
 
 namespace quorate::sim::program {
 
@@ -87,9 +87,7 @@ std::string words_of_argument(const Call& call, std::uint64_t value, bool is_pat
   const auto number = static_cast<int>(value);
   const bool is_int = value >> 32 == 0 || static_cast<std::int64_t>(value) == number;
   if (is_int && number > -kLargestNumber && number < kLargestNumber) return std::to_string(number);
-  std::array<char, 16> digits{};
-  return "0x" +
-         std::string(digits.data(), std::to_chars(digits.begin(), digits.end(), value, 16).ptr);
+  return reports::hex_offset(value);
 }
 
 }  // namespace

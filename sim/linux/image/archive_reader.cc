@@ -7,6 +7,7 @@
 #include <array>
 #include <utility>
 
+#include "sim/support/text/hex.h"
 #include "sim/support/text/wording.h"
 
 namespace quorate::sim::program {
@@ -99,8 +100,7 @@ std::string DigestedChunks::sha256() {
   ::sha256_digest(&state_->context, digest.size(), digest.data());
 #endif
   std::string text;
-  for (const std::uint8_t byte : digest)
-    for (const int half : {byte >> 4, byte & 15}) text += "0123456789abcdef"[half];
+  for (const std::uint8_t byte : digest) text += reports::in_hex(byte, 2);
   return text;
 }
 

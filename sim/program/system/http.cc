@@ -8,6 +8,7 @@
 
 #include "sim/program/system/placeholders.h"
 #include "sim/support/json/json_text.h"
+#include "sim/support/text/hex.h"
 #include "sim/support/text/strings.h"
 
 namespace quorate::sim::program {
@@ -21,7 +22,6 @@ constexpr const char* kFormType = "application/x-www-form-urlencoded";
 std::string percent_encoded(std::string_view view) {
   constexpr const char* kUnreserved =
       "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-._~";
-  constexpr std::string_view kDigits = "0123456789ABCDEF";
   const std::string text(view);
   std::string result;
   for (std::size_t at = 0;; ++at) {
@@ -30,7 +30,7 @@ std::string percent_encoded(std::string_view view) {
     at += plain;
     if (at == text.size()) return result;
     const auto byte = static_cast<unsigned char>(text[at]);
-    result += {'%', kDigits[byte / 16], kDigits[byte % 16]};
+    result += '%' + reports::in_hex(byte, 2, reports::HexCase::upper);
   }
 }
 

@@ -1,10 +1,8 @@
 #include "sim/support/json/json_mapping.h"
 
-#include <cinttypes>
-#include <cstdio>
-
 #include "sim/support/json/json_text.h"
 #include "sim/support/json/parse_number.h"
+#include "sim/support/text/hex.h"
 
 namespace quorate::sim {
 
@@ -69,11 +67,7 @@ void JsonMapping::seconds(double& value) const {
 }
 
 void JsonMapping::digest(std::uint64_t& value) const {
-  if (!reads()) {
-    char digits[17];
-    std::snprintf(digits, sizeof digits, "%016" PRIx64, value);
-    return write(digits);
-  }
+  if (!reads()) return write(reports::in_hex(value, 16));
   std::string digits;
   text(digits);
   const auto number = parse_number<std::uint64_t>(digits, 16);

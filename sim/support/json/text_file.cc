@@ -2,6 +2,7 @@
 
 #include "sim/support/json/input_file.h"
 #include "sim/support/json/scenario_error.h"
+#include "sim/support/text/hex.h"
 #include "sim/support/text/rune.h"
 
 namespace quorate::sim::reading {
@@ -9,9 +10,7 @@ namespace quorate::sim::reading {
 namespace {
 
 std::string byte_in_hex(char c) {
-  constexpr std::string_view kDigits = "0123456789ABCDEF";
-  const auto byte = static_cast<unsigned char>(c);
-  return std::string("0x") + kDigits[byte / 16] + kDigits[byte % 16];
+  return "0x" + reports::in_hex(static_cast<unsigned char>(c), 2, reports::HexCase::upper);
 }
 
 // Serves only the message. Without a byte order mark, every other byte of ASCII is zero.

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 
+#include "sim/support/text/hex.h"
 #include "sim/support/text/rune.h"
 #include "sim/support/text/strings.h"
 
@@ -19,8 +20,7 @@ std::string escaped(char32_t c) {
   if (c == '\n') return "\\n";
   if (c == '\r') return "\\r";
   if (c == '\t') return "\\t";
-  constexpr std::string_view kDigits = "0123456789abcdef";
-  return {'\\', 'u', kDigits[c >> 12], kDigits[c >> 8 & 15], kDigits[c >> 4 & 15], kDigits[c & 15]};
+  return "\\u" + reports::in_hex(c, 4);
 }
 
 // Optimal string alignment: rows of the classic table, two of them kept for the exchanged pairs.
@@ -78,7 +78,6 @@ std::string both_ends(std::string_view text, std::size_t at_most) {
 
 std::string spelled_out(std::string_view bytes) {
   constexpr std::size_t kShortestText = 3;
-  constexpr std::string_view kDigits = "0123456789abcdef";
   if (bytes.find('\0') == std::string_view::npos) return std::string(bytes);
   std::string result;
   while (!bytes.empty()) {
@@ -92,7 +91,7 @@ std::string spelled_out(std::string_view bytes) {
     if (text >= kShortestText)
       result.append("\"").append(bytes.substr(0, text)).append("\"");
     else
-      result += {kDigits[first / 16], kDigits[first % 16]};
+      result += reports::in_hex(first, 2);
     if (zeros > 1) result.append("*").append(std::to_string(zeros));
     bytes.remove_prefix(text >= kShortestText ? text : std::max<std::size_t>(zeros, 1));
   }

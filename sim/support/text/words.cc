@@ -5,6 +5,7 @@
 #include <cmath>
 #include <ostream>
 
+#include "sim/support/text/hex.h"
 #include "sim/support/text/utf8.h"
 
 namespace quorate::reports {
@@ -54,16 +55,9 @@ std::string quorum_of(std::uint64_t nodes, std::uint64_t acks_needed) {
          (acks_needed == 0 ? "" : " and " + counted(acks_needed, "ack"));
 }
 
-std::string hex16(std::uint64_t number) {
-  std::string text(16, '0');
-  for (std::size_t i = 16; i > 0; --i, number >>= 4) text[i - 1] = "0123456789abcdef"[number & 15U];
-  return text;
-}
+std::string hex16(std::uint64_t number) { return in_hex(number, 16); }
 
-std::string hex_offset(std::uint64_t number) {
-  const std::string digits = hex16(number);
-  return "0x" + digits.substr(std::min(digits.find_first_not_of('0'), digits.size() - 1));
-}
+std::string hex_offset(std::uint64_t number) { return "0x" + in_hex(number); }
 
 std::string virtual_time(std::int64_t us) {
   // The magnitude in unsigned numbers, because the least signed one has none among the signed.

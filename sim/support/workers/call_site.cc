@@ -1,5 +1,7 @@
 #include "sim/support/workers/call_site.h"
 
+#include "sim/support/text/hex.h"
+
 namespace quorate::sim {
 
 namespace {
@@ -16,7 +18,6 @@ std::string in_ms(std::int64_t us) {
 CallSite* call_site = &unread;
 
 std::string quoted_bytes(std::string_view bytes, bool is_whole) {
-  constexpr std::string_view kDigits = "0123456789abcdef";
   std::string text = "\"";
   for (const char c : bytes) {
     const auto byte = static_cast<unsigned char>(c);
@@ -25,7 +26,7 @@ std::string quoted_bytes(std::string_view bytes, bool is_whole) {
     } else if (byte >= 0x20 && byte < 0x7f) {
       text += c;
     } else {
-      text += {'\\', 'x', kDigits[byte >> 4], kDigits[byte & 15]};
+      text += "\\x" + reports::in_hex(byte, 2);
     }
   }
   return text + (is_whole ? "\"" : "...\"");
