@@ -6,13 +6,13 @@
 #include <utility>
 
 #include "core/base/bad_input.h"
+#include "core/base/parse_number.h"
 #include "sim/linux/host/host_files.h"
 #include "sim/linux/interface/project.h"
 #include "sim/program/system/dotenv.h"
 #include "sim/program/system/dotenv_secrets.h"
 #include "sim/program/system/hidden_arguments.h"
 #include "sim/support/json/line_pattern.h"
-#include "sim/support/json/parse_number.h"
 #include "sim/support/json/text_file.h"
 #include "sim/support/system/private_files.h"
 #include "sim/support/text/strings.h"
@@ -71,8 +71,7 @@ GivenNodes nodes_of_procfile(const std::string& file) {
                                                  sim::program::DotenvDialect::foreman,
                                                  sim::program::host::variable)
                           .environment();
-  const std::size_t port =
-      sim::parse_number<std::size_t>(nodes.variables["PORT"]).value_or(kFirstPort);
+  const std::size_t port = parse_number<std::size_t>(nodes.variables["PORT"]).value_or(kFirstPort);
   nodes.variables.erase("PORT");
   int number = 0;
   for (const std::string& whole : sim::split_lines(sim::reading::read_text_file(file))) {

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <optional>
 
+#include "core/base/parse_number.h"
 #include "reports/page/run_diagram.h"
 #include "sim/harness/commands/commands.h"
 #include "sim/harness/commands/debugger.h"
@@ -17,7 +18,6 @@
 #include "sim/harness/explain/run_page.h"
 #include "sim/harness/fault/plan.h"
 #include "sim/harness/run/runs.h"
-#include "sim/support/json/parse_number.h"
 #include "sim/support/text/wording.h"
 
 namespace quorate::cli {
@@ -33,7 +33,7 @@ Time parse_instant(const std::string& option, const std::string& text) {
   std::string fraction = text.substr(point, end - point).erase(0, 1);
   const bool is_exact = fraction.size() <= places && (places > 0 || unit == "us") && point > 0;
   fraction.resize(places, '0');
-  const auto us = sim::parse_number<std::int64_t>(text.substr(0, point) + fraction);
+  const auto us = parse_number<std::int64_t>(text.substr(0, point) + fraction);
   if (!is_exact || !us)
     throw BadInput(option + ": " + sim::reading::in_quotes(text) +
                    " is not a time of the run, like 1204.5ms, 1.2s or 300us");

@@ -2,12 +2,12 @@
 
 #include <algorithm>
 
+#include "core/base/parse_number.h"
 #include "reports/formats/history_lines.h"
 #include "sim/harness/history/dialects.h"
 #include "sim/harness/history/history_line.h"
 #include "sim/harness/workload/jobs.h"
 #include "sim/harness/workload/transaction_text.h"
-#include "sim/support/json/parse_number.h"
 #include "sim/support/text/wording.h"
 #include "sim/support/text/words.h"
 
@@ -79,7 +79,7 @@ bool parse_log_request(std::string_view text, std::vector<sim::workload::txn::St
   if (blank <= 5 || text.find(' ', 5) != blank || blank >= text.size() - 1) return false;
   steps = {{text.starts_with("send "), text.substr(5, blank - 5), text.substr(blank + 1)}};
   return steps[0].is_append ||
-         (text.starts_with("poll ") && sim::parse_number<std::uint64_t>(steps[0].text));
+         (text.starts_with("poll ") && parse_number<std::uint64_t>(steps[0].text));
 }
 
 // A submit has the form of an append to the one key "jobs".
@@ -268,7 +268,7 @@ void RequestReader::answer(Request& request, std::string text, const Place& at) 
 void RequestReader::add_polls(const JsonValue& topics, const ToldOperation& told, const Place& at) {
   // answer() refuses what is no number.
   const auto offset_of = [](const std::string& word) {
-    return sim::parse_number<std::uint64_t>(word).value_or(0);
+    return parse_number<std::uint64_t>(word).value_or(0);
   };
   --unseen_polls_;
   if (topics.is_null()) return;

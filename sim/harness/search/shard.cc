@@ -4,8 +4,8 @@
 #include <string_view>
 
 #include "core/base/bad_input.h"
+#include "core/base/parse_number.h"
 #include "reports/model/sweep_result.h"
-#include "sim/support/json/parse_number.h"
 #include "sim/support/text/wording.h"
 
 namespace quorate::sim {

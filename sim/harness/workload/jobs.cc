@@ -5,8 +5,8 @@
 #include <optional>
 #include <set>
 
+#include "core/base/parse_number.h"
 #include "sim/harness/workload/transaction_text.h"
-#include "sim/support/json/parse_number.h"
 
 namespace quorate::sim::workload {
 

@@ -3,8 +3,8 @@
 #include <sstream>
 
 #include "core/base/bad_input.h"
+#include "core/base/parse_number.h"
 #include "sim/linux/host/host_files.h"
-#include "sim/support/json/parse_number.h"
 #include "sim/support/text/wording.h"
 
 namespace quorate::sim::program {

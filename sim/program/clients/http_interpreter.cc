@@ -3,10 +3,10 @@
 #include <algorithm>
 #include <sstream>
 
+#include "core/base/parse_number.h"
 #include "sim/program/clients/body_signs.h"
 #include "sim/program/system/placeholders.h"
 #include "sim/support/json/json_text.h"
-#include "sim/support/json/parse_number.h"
 
 namespace quorate::sim::program {
 

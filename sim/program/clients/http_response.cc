@@ -2,7 +2,7 @@
 
 #include <utility>
 
-#include "sim/support/json/parse_number.h"
+#include "core/base/parse_number.h"
 #include "sim/support/text/strings.h"
 
 namespace quorate::sim::program {

@@ -4,7 +4,7 @@
 #include <cctype>
 #include <cstring>
 
-#include "sim/support/json/parse_number.h"
+#include "core/base/parse_number.h"
 #include "sim/support/text/strings.h"
 #include "sim/support/text/wording.h"
 

@@ -1,7 +1,7 @@
 #include "sim/support/json/json_mapping.h"
 
+#include "core/base/parse_number.h"
 #include "sim/support/json/json_text.h"
-#include "sim/support/json/parse_number.h"
 #include "sim/support/text/hex.h"
 
 namespace quorate::sim {

@@ -1,6 +1,6 @@
 #include "sim/support/json/json_value.h"
 
-#include "sim/support/json/parse_number.h"
+#include "core/base/parse_number.h"
 #include "sim/support/text/wording.h"
 
 namespace quorate::sim::reading {

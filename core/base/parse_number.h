@@ -5,7 +5,7 @@
 #include <optional>
 #include <string_view>
 
-namespace quorate::sim {
+namespace quorate {
 
 // Returns nothing unless `text` is exactly one number that fits the type. `base` is optional, and
 // only for integers.
@@ -18,4 +18,4 @@ std::optional<Number> parse_number(std::string_view text, Base... base) {
   return number;
 }
 
-}  // namespace quorate::sim
+}  // namespace quorate
