@@ -5,18 +5,13 @@
 #include <charconv>
 #include <utility>
 
+#include "core/base/parse_number.h"
+
 namespace quorate {
 
 namespace {
 
 bool is_blank(char c) { return c == ' ' || c == '\t' || c == '\n' || c == '\r'; }
-
-int hex_digit(char c) {
-  if (c >= '0' && c <= '9') return c - '0';
-  if (c >= 'a' && c <= 'f') return c - 'a' + 10;
-  if (c >= 'A' && c <= 'F') return c - 'A' + 10;
-  return -1;
-}
 
 // What the backslash at `at` stands for; leaves `at` at its last character.
 char escaped(std::string_view text, std::size_t& at) {
@@ -25,11 +20,10 @@ char escaped(std::string_view text, std::size_t& at) {
   if (c == 'r') return '\r';
   if (c == 't') return '\t';
   if (c != 'x' || at + 2 >= text.size()) return c;
-  const int high = hex_digit(text[at + 1]);
-  const int low = hex_digit(text[at + 2]);
-  if (high < 0 || low < 0) return c;
+  const auto byte = parse_number<unsigned char>(text.substr(at + 1, 2), 16);
+  if (!byte) return c;
   at += 2;
-  return static_cast<char>(high * 16 + low);
+  return static_cast<char>(*byte);
 }
 
 // How a byte is written. A word of plain bytes needs no quotes.

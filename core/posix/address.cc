@@ -3,10 +3,10 @@
 #include <netdb.h>
 
 #include <algorithm>
-#include <charconv>
 #include <cstring>
 #include <memory>
 
+#include "core/base/parse_number.h"
 #include "core/posix/posix_error.h"
 
 namespace quorate {
@@ -32,9 +32,7 @@ HostAndPort split(std::string_view text) {
   else if (host.find(':') != std::string_view::npos)
     refuse(text, "write an IPv6 address in brackets: [::1]:7001");
   if (host.empty()) refuse(text, "it has no host");
-  unsigned number = 0;
-  const auto [end, error] = std::from_chars(port.data(), port.data() + port.size(), number);
-  if (error != std::errc() || end != port.data() + port.size() || number < 1 || number > 65'535)
+  if (parse_number<std::uint16_t>(port).value_or(0) == 0)
     refuse(text, "a port is a number from 1 to 65535");
   return {std::string(host), port};
 }

@@ -1,10 +1,10 @@
 #include "core/posix/roster_entry.h"
 
-#include <charconv>
 #include <optional>
 #include <string>
 
 #include "core/base/crc32.h"
+#include "core/base/parse_number.h"
 #include "core/posix/address.h"
 #include "core/posix/posix_error.h"
 
@@ -35,8 +35,7 @@ Condensed condensed(std::string_view text) {
     return {{numeric->port(), host, host_hash(numeric->host())}, numeric->is_loopback()};
   }
   const std::size_t colon = text.rfind(':');
-  std::uint16_t port = 0;
-  std::from_chars(text.data() + colon + 1, text.data() + text.size(), port);
+  const std::uint16_t port = parse_number<std::uint16_t>(text.substr(colon + 1)).value_or(0);
   std::string name(text.substr(0, colon));
   if (name.ends_with('.')) name.pop_back();
   for (char& letter : name)

@@ -1,8 +1,7 @@
 #include "core/protocol/founding.h"
 
-#include <charconv>
-
 #include "core/base/mix.h"
+#include "core/base/parse_number.h"
 #include "core/protocol/cluster_number.h"
 
 namespace quorate {
@@ -28,9 +27,7 @@ std::string identity_text(ClusterIdentity identity) {
 
 ClusterIdentity parse_identity(std::string_view text) {
   if (text.size() != kIdentityDigits) return {};
-  std::uint64_t bits = 0;
-  const char* const end = text.data() + text.size();
-  return ClusterIdentity(std::from_chars(text.data(), end, bits, 16).ptr == end ? bits : 0);
+  return ClusterIdentity(parse_number<std::uint64_t>(text, 16).value_or(0));
 }
 
 Founding find_founding(const ReplicatedLog& log) {

@@ -7,6 +7,8 @@
 #include <utility>
 #include <vector>
 
+#include "core/base/parse_number.h"
+
 namespace quorate {
 
 namespace {
@@ -143,9 +145,11 @@ void Registers::load(std::string_view saved) {
   while (!saved.empty()) {
     const std::vector<std::string> said = take_line();
     if (said.size() < 4) continue;
-    Answer answer{static_cast<Answer::Kind>(std::stoi(said[2])), {}, std::stoll(said[3])};
+    const auto number = [](const auto& word) { return parse_number<std::uint64_t>(word).value(); };
+    const std::int64_t count = parse_number<std::int64_t>(said[3]).value();
+    Answer answer{static_cast<Answer::Kind>(number(said[2])), {}, count};
     if (said.size() > 4) answer.value = said[4];
-    sessions_[std::stoull(said[0])] = {std::stoull(said[1]), std::move(answer)};
+    sessions_[number(said[0])] = {number(said[1]), std::move(answer)};
   }
 }
 

@@ -3,10 +3,10 @@
 #include <quorate/words.h>
 
 #include <algorithm>
-#include <charconv>
 #include <stdexcept>
 
 #include "core/base/mix.h"
+#include "core/base/parse_number.h"
 #include "core/replica/replica_frame.h"
 #include "core/wire/resp.h"
 
@@ -257,14 +257,11 @@ void ReplicaServer::act(const Action& action) {
 
 // Returns the answer.
 std::string ReplicaServer::act_for_client(const RespArguments& words) {
-  const std::string_view number = words.size() == 3 ? words[2] : "0";
-  Node node = 0;
-  const auto [end, error] = std::from_chars(number.data(), number.data() + number.size(), node);
-  if (words.size() < 2 || words.size() > 3 || error != std::errc() ||
-      end != number.data() + number.size() || node > settings_.members)
+  const auto node = parse_number<Node>(words.size() == 3 ? words[2] : "0");
+  if (words.size() < 2 || words.size() > 3 || !node || *node > settings_.members)
     return resp::not_understood("QUORATE.ACTION takes a name, and may take a node from 1 to " +
                                 std::to_string(settings_.members));
-  act({words[1], node});
+  act({words[1], *node});
   return resp::ok();
 }
 

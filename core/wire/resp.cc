@@ -1,9 +1,10 @@
 #include "core/wire/resp.h"
 
 #include <algorithm>
-#include <charconv>
 #include <cstring>
 #include <limits>
+
+#include "core/base/parse_number.h"
 
 namespace quorate {
 
@@ -157,12 +158,11 @@ RespStatus scan_array_request(Cursor& cursor, RespArguments& arguments) {
 // Removes an escape, without its backslash, from the front of `text`, and returns its byte.
 // Requires that `text` is not empty.
 char take_escape(std::string_view& text) {
-  Byte number = 0;
-  if (text.size() >= 3 && text[0] == 'x' &&
-      std::from_chars(text.data() + 1, text.data() + 3, number, 16).ptr == text.data() + 3) {
-    text.remove_prefix(3);
-    return static_cast<char>(number);
-  }
+  if (text.size() >= 3 && text[0] == 'x')
+    if (const auto number = parse_number<Byte>(text.substr(1, 2), 16)) {
+      text.remove_prefix(3);
+      return static_cast<char>(*number);
+    }
   const char letter = text[0];
   text.remove_prefix(1);
   const std::size_t known = std::string_view("nrtba").find(letter);
@@ -319,10 +319,7 @@ std::string_view to_text(RespKind kind) {
 
 std::optional<std::int64_t> parse_integer(std::string_view text) {
   if (text.starts_with("-0") || (text.starts_with('0') && text.size() > 1)) return {};
-  std::int64_t number = 0;
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number);
-  if (error != std::errc() || end != text.data() + text.size()) return {};
-  return number;
+  return parse_number<std::int64_t>(text);
 }
 
 }  // namespace quorate

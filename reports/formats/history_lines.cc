@@ -3,6 +3,7 @@
 #include <array>
 #include <charconv>
 
+#include "core/base/parse_number.h"
 #include "sim/support/json/json_text.h"
 #include "sim/support/text/hex.h"
 #include "sim/support/text/utf8.h"
@@ -66,10 +67,10 @@ void add_text(JsonObject& json, const HistoryEvent& event) {
 std::string bytes_of_history_text(std::string_view text) {
   if (!text.starts_with(kBytes) || text.size() % 2 != 0) return std::string(text);
   std::string bytes;
-  for (const char* at = text.data() + kBytes.size(); at != text.data() + text.size(); at += 2) {
-    unsigned char byte = 0;
-    if (std::from_chars(at, at + 2, byte, 16).ptr != at + 2) return std::string(text);
-    bytes += static_cast<char>(byte);
+  for (std::size_t at = kBytes.size(); at < text.size(); at += 2) {
+    const auto byte = parse_number<unsigned char>(text.substr(at, 2), 16);
+    if (!byte) return std::string(text);
+    bytes += static_cast<char>(*byte);
   }
   return bytes;
 }

@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "core/base/check.h"
+#include "core/base/parse_number.h"
 #include "reports/formats/xml.h"
 #include "reports/page/page_files.h"
 
@@ -26,7 +27,7 @@ std::string colour_attributes(const std::string& property, std::string_view name
   const std::string_view colour = light_value_of(name);
   std::string attributes = xml::attribute(property, colour.substr(0, kOpaqueSize));
   if (colour.size() > kOpaqueSize) {
-    const int alpha = std::stoi(std::string(colour.substr(kOpaqueSize)), nullptr, 16);
+    const int alpha = parse_number<int>(colour.substr(kOpaqueSize), 16).value();
     const std::string hundredths = std::to_string(100 + (alpha * 100 + 127) / 255);
     attributes +=
         xml::attribute(property + "-opacity", alpha > 253 ? "1" : "0." + hundredths.substr(1));

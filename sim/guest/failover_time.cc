@@ -4,6 +4,7 @@
 #include <string>
 #include <vector>
 
+#include "core/base/parse_number.h"
 #include "sim/harness/run/runner.h"
 #include "sim/harness/run/runs.h"
 #include "sim/harness/scenario/scenario_json.h"
@@ -51,7 +52,7 @@ Duration measure_failover(const NodeKind& kind) {
       kRuns,
       [&](std::uint64_t seed) { return std::to_string(failover_in(kind, scenario, seed).us()); },
       [&](JobResult&& run) {
-        times_us.push_back(run.death ? 0 : std::stoll(run.answer));
+        times_us.push_back(run.death ? 0 : parse_number<std::int64_t>(run.answer).value());
         return times_us.back() > 0;
       },
       worker_settings(kind, {}));

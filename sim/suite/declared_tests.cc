@@ -6,6 +6,7 @@
 #include <tuple>
 
 #include "core/base/bad_input.h"
+#include "core/base/parse_number.h"
 #include "sim/program/output/output_tail.h"
 #include "sim/suite/frameworks/arguments.h"
 #include "sim/suite/project_disk.h"
@@ -164,7 +165,7 @@ void run_without_ctest(const CtestEntry& entry, Invocation& test) {
     if (const std::size_t sign = both.find('='); sign != both.npos)
       test.variables[both.substr(0, sign)] = both.substr(sign + 1);
   DeclaredTest& declared = *test.declared;
-  declared.skip_exit_code = std::atoi(string_of(entry["SKIP_RETURN_CODE"]).c_str());
+  declared.skip_exit_code = parse_number<int>(string_of(entry["SKIP_RETURN_CODE"])).value_or(0);
   declared.skip_patterns = texts_in(entry["SKIP_REGULAR_EXPRESSION"]);
   if (const auto seconds = std::atof(timeout.c_str()); seconds > 0 && seconds < kLongestTimeoutS)
     declared.timeout_ms = static_cast<std::uint32_t>(seconds * 1000);

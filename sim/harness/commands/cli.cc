@@ -6,12 +6,12 @@
 
 #include <algorithm>
 #include <cerrno>
-#include <charconv>
 #include <csignal>
 #include <cstdlib>
 #include <cstring>
 #include <iostream>
 
+#include "core/base/parse_number.h"
 #include "sim/support/text/wording.h"
 #include "sim/support/text/words.h"
 #include "sim/support/workers/usable_processors.h"
@@ -50,11 +50,6 @@ void handle_unless_ignored(int signal, void (*handler)(int)) {
   sigaction(signal, &action, nullptr);
 }
 
-bool parse_number(std::string_view text, std::uint64_t& number) {
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number);
-  return error == std::errc() && end == text.data() + text.size() && !text.empty();
-}
-
 }  // namespace
 
 const std::atomic<bool>& interrupted() { return interrupted_flag; }
@@ -66,38 +61,35 @@ void catch_interrupts(SecondInterrupt second) {
 }
 
 std::uint64_t parse_seed(const std::string& option, const std::string& text) {
-  std::uint64_t seed = 0;
-  if (!parse_number(text, seed))
+  const auto seed = parse_number<std::uint64_t>(text);
+  if (!seed)
     throw BadInput(option + ": " + sim::reading::in_quotes(text) +
                    " is not a seed: a whole number from 0 to 18446744073709551615");
-  return seed;
+  return *seed;
 }
 
 SeedRange parse_seeds(const std::string& text, const std::string& option) {
-  SeedRange range;
   const std::size_t dots = text.find("..");
   const bool is_range = dots != std::string::npos;
-  const bool sound = is_range
-                         ? parse_number(std::string_view(text).substr(0, dots), range.first) &&
-                               parse_number(std::string_view(text).substr(dots + 2), range.last)
-                         : parse_number(text, range.last);
-  if (!sound)
+  const auto first = parse_number<std::uint64_t>(text.substr(0, dots));
+  const auto last = is_range ? parse_number<std::uint64_t>(text.substr(dots + 2)) : first;
+  if (!first || !last)
     throw BadInput(option + ": \"" + text +
                    "\" is neither a number of seeds like 1000 nor a range like 0..999");
   if (is_range) {
-    if (range.first > range.last)
+    if (*first > *last)
       throw BadInput(option + ": the range " + text + " ends before its first seed");
-    if (range.last == UINT64_MAX)
+    if (*last == UINT64_MAX)
       throw BadInput(option + ": " + text + ": the last seed may be 18446744073709551614");
-    return range;
+    return {*first, *last};
   }
-  if (range.last == 0) throw BadInput(option + ": must be at least 1");
-  return {0, range.last - 1};
+  if (*last == 0) throw BadInput(option + ": must be at least 1");
+  return {0, *last - 1};
 }
 
 std::int64_t parse_duration_us(const std::string& text, const std::string& option) {
   const std::size_t digits = std::min(text.find_first_not_of("0123456789"), text.size());
-  std::uint64_t number = 0;
+  const auto number = parse_number<std::uint64_t>(text.substr(0, digits)).value_or(0);
   const std::string unit = text.substr(digits);
   const std::int64_t scale = unit == "ms"  ? 1'000
                              : unit == "s" ? 1'000'000
@@ -105,8 +97,7 @@ std::int64_t parse_duration_us(const std::string& text, const std::string& optio
                              : unit == "h" ? 3'600'000'000
                                            : 0;
   constexpr std::uint64_t kMost = 1'000'000;
-  if (!parse_number(std::string_view(text).substr(0, digits), number) || scale == 0 ||
-      number == 0 || number > kMost)
+  if (scale == 0 || number == 0 || number > kMost)
     throw BadInput(option + ": \"" + text + "\" is not a time like 30s, 500ms, 10m or 2h");
   return static_cast<std::int64_t>(number) * scale;
 }

@@ -1,8 +1,9 @@
 #include "sim/harness/linear/string_value.h"
 
-#include <charconv>
 #include <cstdint>
 #include <optional>
+
+#include "core/base/parse_number.h"
 
 namespace quorate::sim::linear {
 
@@ -13,8 +14,7 @@ constexpr std::size_t kLongestInteger = 20;
 
 // A text is an integer if printing that integer gives the text.
 std::optional<std::int64_t> integer_in(std::string_view text) {
-  std::int64_t number = 0;
-  std::from_chars(text.data(), text.data() + text.size(), number);
+  const std::int64_t number = parse_number<std::int64_t>(text).value_or(0);
   return std::to_string(number) == text ? std::optional(number) : std::nullopt;
 }
 

@@ -7,6 +7,7 @@
 #include <string>
 #include <utility>
 
+#include "core/base/parse_number.h"
 #include "sim/harness/scenario/role_sense.h"
 #include "sim/harness/scenario/scenario_format.h"
 #include "sim/harness/spec/topology.h"
@@ -63,7 +64,8 @@ std::vector<std::int64_t> lower(std::int64_t value, std::int64_t least) {
 // The number in follower-3 or node-3; 0 for leader, or nobody.
 std::int64_t number_of(const std::string& name) {
   const std::size_t dash = name.find('-');
-  return dash == std::string::npos ? 0 : std::stoll(name.substr(dash + 1));
+  if (dash == std::string::npos) return 0;
+  return parse_number<std::int64_t>(name.substr(dash + 1)).value_or(0);
 }
 
 // Nodes with a higher number than the removed one get the next lower number.

@@ -5,13 +5,13 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include <charconv>
 #include <cstring>
 #include <fstream>
 #include <map>
 #include <vector>
 
 #include "core/base/bad_input.h"
+#include "core/base/parse_number.h"
 #include "sim/support/system/cache.h"
 #include "sim/support/text/wording.h"
 
@@ -22,12 +22,10 @@ namespace {
 namespace fs = std::filesystem;
 
 std::uint64_t bound_of_cache() {
-  std::uint32_t mib = 10 << 10;  // a stack of ten large images
-  if (const char* const text = std::getenv("QUORATE_IMAGE_CACHE_MIB"); text && *text != '\0')
-    if (const auto [end, error] = std::from_chars(text, text + std::strlen(text), mib);
-        error != std::errc() || *end != '\0')
-      throw BadInput("QUORATE_IMAGE_CACHE_MIB must be a number, not " + reading::in_quotes(text));
-  return std::uint64_t{mib} << 20;
+  const char* const text = std::getenv("QUORATE_IMAGE_CACHE_MIB");
+  if (text == nullptr || *text == '\0') return std::uint64_t{10} << 30;  // ten large images
+  if (const auto mib = parse_number<std::uint32_t>(text)) return std::uint64_t{*mib} << 20;
+  throw BadInput("QUORATE_IMAGE_CACHE_MIB must be a number, not " + reading::in_quotes(text));
 }
 
 // Returns no descriptor if the entry is missing, or if another process has just evicted it.

@@ -1,7 +1,6 @@
 #include "sim/linux/kernel/code_sites.h"
 
-#include <charconv>
-
+#include "core/base/parse_number.h"
 #include "sim/harness/spec/holds.h"
 #include "sim/linux/cpu/instruction_length.h"
 #include "sim/linux/kernel/functions.h"
@@ -112,8 +111,7 @@ std::optional<CodeSite> site_named(const InstalledFile& file, const std::string&
     });
     return sites.empty() ? std::nullopt : std::optional(sites[is_any ? noise % sites.size() : 0]);
   }
-  std::uint32_t offset = 0;
-  std::from_chars(name.data() + plus + 3, name.data() + name.size(), offset, 16);
+  const std::uint32_t offset = parse_number<std::uint32_t>(name.substr(plus + 3), 16).value_or(0);
   if (name != name_of_site(file.path, offset)) return {};
   const auto all = code_sites_in(file, false);
   const auto at = std::ranges::lower_bound(all, offset, {}, [](CodeSite of) { return of.offset; });

@@ -17,8 +17,10 @@
 #include <climits>
 #include <csignal>
 
+#include "core/base/parse_number.h"
 #include "sim/linux/interface/machine_paths.h"
 #include "sim/program/real/router.h"
+#include "sim/support/text/strings.h"
 
 namespace quorate::sim::program::real {
 
@@ -44,10 +46,7 @@ class TrappedThread final : public Caller {
     return peer_of_socket(descriptor_of(process(), descriptor), node_);
   }
   pid_t process() const {
-    constexpr std::string_view kKey = "\nTgid:";
-    const std::string status = text_of_file(folder_ / "status");
-    const std::size_t at = status.find(kKey);
-    return at == status.npos ? 0 : std::atoi(&status[at + kKey.size()]);
+    return parse_number<pid_t>(between(text_of_file(folder_ / "status"), "\nTgid:")).value_or(0);
   }
 
  private:

@@ -8,6 +8,7 @@
 #include <array>
 #include <cstring>
 
+#include "core/base/parse_number.h"
 #include "sim/harness/world/cannot_run.h"
 #include "sim/support/system/tool.h"
 #include "sim/support/text/wording.h"
@@ -38,7 +39,8 @@ std::vector<int> numbers_in(const fs::path& folder) {
   std::vector<int> numbers;
   std::error_code none;
   for (fs::directory_iterator entry(folder, none), end; entry != end; entry.increment(none))
-    if (const int number = std::atoi(entry->path().filename().c_str())) numbers.push_back(number);
+    if (const int number = parse_number<int>(entry->path().filename().string()).value_or(0))
+      numbers.push_back(number);
   return numbers;
 }
 

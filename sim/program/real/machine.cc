@@ -11,6 +11,7 @@
 
 #include <csignal>
 
+#include "core/base/parse_number.h"
 #include "sim/harness/world/cannot_run.h"
 #include "sim/linux/interface/machine_paths.h"
 #include "sim/linux/interface/process_ids.h"
@@ -18,6 +19,7 @@
 #include "sim/program/real/call_trap.h"
 #include "sim/program/real/sandbox.h"
 #include "sim/support/system/argv.h"
+#include "sim/support/text/strings.h"
 
 namespace quorate::sim::program::real {
 
@@ -131,7 +133,8 @@ Machine::Machine(const System& system, Party of, bool can_lose_power)
 // Returns the pid after which the machine's next PID namespace must continue. Each of the machine's
 // pids has also taken one of the sandbox's, so those tell how many it can have used.
 int Machine::skip_used_pids(bool starts_node) {
-  const int of_sandbox = std::atoi(text_of_file(kLastPidFile).c_str());
+  const int of_sandbox =
+      parse_number<int>(between(text_of_file(kLastPidFile), "", "\n")).value_or(0);
   const int last = std::max(pids_ahead_ ? of_sandbox + *pids_ahead_ : 0,
                             starts_node ? pid_before_start(starts_++) : 1);
   pids_ahead_ = last - of_sandbox;

@@ -13,7 +13,9 @@
 #include <csignal>
 #include <sstream>
 
+#include "core/base/parse_number.h"
 #include "sim/harness/world/cannot_run.h"
+#include "sim/support/text/strings.h"
 
 namespace quorate::sim::program::real {
 
@@ -51,7 +53,7 @@ void map_further_ids(pid_t child, const std::string& kind, std::uint32_t own) {
   for (std::string name, first, count;
        std::getline(std::getline(std::getline(lines >> std::ws, name, ':'), first, ':'), count);) {
     if ((name != std::to_string(::geteuid()) && (user == nullptr || name != user->pw_name)) ||
-        std::atol(count.c_str()) < kUsersOfSandbox - 1)
+        parse_number<long>(trimmed(count)).value_or(0) < kUsersOfSandbox - 1)
       continue;
     run_system_tool({"new" + kind + "map", std::to_string(child), "0", std::to_string(own), "1",
                      "1", first, std::to_string(kUsersOfSandbox - 1)},

@@ -1,8 +1,8 @@
 #include "sim/program/system/compose_services.h"
 
 #include <algorithm>
-#include <charconv>
 
+#include "core/base/parse_number.h"
 #include "sim/harness/spec/scenario.h"
 #include "sim/support/json/json_text.h"
 #include "sim/support/text/strings.h"
@@ -77,9 +77,7 @@ std::string restart_policy_of(const JsonValue* service) {
 
 int number_of_service(const std::string& service) {
   const std::string digits = service.substr(service.find_last_not_of("0123456789") + 1);
-  int number = -1;
-  std::from_chars(digits.data(), digits.data() + digits.size(), number);
-  return number;
+  return parse_number<int>(digits).value_or(-1);
 }
 
 std::set<std::string> ComposeServices::conditions_on(const std::string& service) const {

@@ -4,12 +4,14 @@
 #include <set>
 #include <thread>
 
+#include "core/base/parse_number.h"
 #include "core/posix/signals_blocked.h"
 #include "core/protocol/quorum.h"
 #include "sim/harness/world/choice.h"
 #include "sim/store/real/local_cluster.h"
 #include "sim/store/real/logs.h"
 #include "sim/store/real/stress_check.h"
+#include "sim/support/text/strings.h"
 
 namespace quorate::cli {
 
@@ -40,8 +42,7 @@ ClusterSettings settings_of(const StressPlan& plan) {
 // A number that the node reports in INFO; 0 if it has no such line.
 std::uint64_t info_number(const LocalCluster& cluster, NodeId node, const std::string& name) {
   const std::string info = cluster.connect(node).ask({"INFO"}, cluster.deadline()).text;
-  const std::size_t at = info.find("\n" + name + ":");
-  return at == std::string::npos ? 0 : std::stoull(info.substr(at + name.size() + 2));
+  return parse_number<std::uint64_t>(sim::between(info, "\n" + name + ":")).value_or(0);
 }
 
 // A sentence on a node that lags; empty: the leader's whole log is committed and durable on all.

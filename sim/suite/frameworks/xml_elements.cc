@@ -1,8 +1,8 @@
 #include "sim/suite/frameworks/xml_elements.h"
 
 #include <algorithm>
-#include <cstdlib>
 
+#include "core/base/parse_number.h"
 #include "sim/support/text/strings.h"
 
 namespace quorate::sim::program {
@@ -25,9 +25,10 @@ std::string without_entities(std::string_view rest) {
   while (!rest.empty()) {
     const std::string entity(take_until(rest, ";"));
     const bool is_hex = entity.starts_with("#x");
-    const long code = entity.starts_with('#')
-                          ? std::strtol(&entity[is_hex ? 2 : 1], nullptr, is_hex ? 16 : 10)
-                          : 0;
+    const long code =
+        entity.starts_with('#')
+            ? parse_number<long>(entity.substr(is_hex ? 2 : 1), is_hex ? 16 : 10).value_or(0)
+            : 0;
     if (kNamed.contains(entity))
       text += kNamed.at(entity);
     else if (code > 0 && code <= kLastAscii)

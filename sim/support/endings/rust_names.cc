@@ -5,6 +5,8 @@
 #include <cstdint>
 #include <utility>
 
+#include "core/base/parse_number.h"
+
 namespace quorate::sim::endings {
 
 namespace {
@@ -229,11 +231,10 @@ std::optional<char> escaped_character(std::string_view code) {
                                                           {"RP", ')'}, {"C", ','}};
   for (const auto& [name, character] : kNamed)
     if (code == name) return character;
-  signed char ascii = 0;
-  if (!code.starts_with('u') ||
-      std::from_chars(code.begin() + 1, code.end(), ascii, 16).ptr != code.end() || ascii < ' ')
-    return {};
-  return static_cast<char>(ascii);
+  if (!code.starts_with('u')) return {};
+  const auto ascii = parse_number<signed char>(code.substr(1), 16);
+  if (!ascii || *ascii < ' ') return {};
+  return static_cast<char>(*ascii);
 }
 
 }  // namespace

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cstdlib>
 
+#include "core/base/parse_number.h"
 #include "sim/support/endings/formats.h"
 #include "sim/support/endings/origins.h"
 
@@ -101,7 +102,8 @@ std::vector<DumpedThread> python_threads_in(const Output& output) {
   std::vector<DumpedThread> threads;
   for (std::size_t at = 0; at < output.size(); ++at) {
     if (!starts_with_any(output[at], {"Thread 0x", "Current thread 0x"})) continue;
-    DumpedThread thread{.id = std::strtoull(between(output[at], "0x", " ").c_str(), nullptr, 16)};
+    DumpedThread thread{
+        .id = parse_number<std::uint64_t>(between(output[at], "0x", " "), 16).value_or(0)};
     while (output[at + 1].starts_with("  File \"")) {
       const std::string rest = between(output[++at], "\", line ");  // "12 in load"
       thread.frames.push_back(

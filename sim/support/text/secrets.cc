@@ -1,8 +1,8 @@
 #include "sim/support/text/secrets.h"
 
 #include <algorithm>
-#include <charconv>
 
+#include "core/base/parse_number.h"
 #include "sim/support/text/strings.h"
 
 namespace quorate::sim {
@@ -85,12 +85,9 @@ std::vector<std::string> passwords_in(const std::string& urls) {
 }
 
 std::string percent_decoded(std::string text) {
-  for (std::size_t at = 0; (at = text.find('%', at)) != text.npos && at + 2 < text.size(); ++at) {
-    const char* const digits = &text[at + 1];
-    unsigned char byte = 0;
-    if (std::from_chars(digits, digits + 2, byte, 16).ptr == digits + 2)
-      text.replace(at, 3, 1, static_cast<char>(byte));
-  }
+  for (std::size_t at = 0; (at = text.find('%', at)) != text.npos && at + 2 < text.size(); ++at)
+    if (const auto byte = parse_number<unsigned char>(text.substr(at + 1, 2), 16))
+      text.replace(at, 3, 1, static_cast<char>(*byte));
   return text;
 }
 
