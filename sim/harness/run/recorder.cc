@@ -159,7 +159,7 @@ void Recorder::note(NodeId node, RunEvent note) {
 void Recorder::note_logged(NodeId node, std::string_view process, std::string_view line,
                            bool is_routine, RunEvent::Salience salience, Duration before_start) {
   constexpr std::size_t kLongest = 1000;
-  const std::string label = reports::without_timestamp(reports::log_label(line));
+  const std::string label = endings::without_timestamp(reports::log_label(line));
   RunEvent note = new_event(Type::note, node.value());
   note.text = reading::shown(std::string(process) + "| " + label, kLongest);
   note.is_routine = is_routine;

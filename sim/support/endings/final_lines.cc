@@ -10,7 +10,7 @@
 namespace quorate::sim::endings {
 
 std::string plain_line(std::string_view line) {
-  return reports::without_timestamp(reports::log_label(trimmed(line)));
+  return without_timestamp(reports::log_label(trimmed(line)));
 }
 
 bool is_blank_line(std::string_view line) {

@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "sim/support/endings/formats.h"
+#include "sim/support/json/line_pattern.h"
 #include "sim/support/text/labels.h"
 #include "sim/support/text/strings.h"
 
@@ -135,6 +136,21 @@ bool is_alarming(std::string_view line) {
   return std::ranges::any_of(
       StringList{"error", "fatal", "panic", "exception", "warn"},
       [&](std::string_view word) { return contains_ignoring_case(line, word); });
+}
+
+std::string without_timestamp(std::string line) {
+  constexpr std::size_t kLongestPrefix = 24;  // such as a level, or a process's id
+  static const LinePattern stamp(R"((^\[?|(\[|(ts|time)="?)?()"
+                                 R"(\d{4}[-/]?\d\d[-/]?\d\d[ T] ?|)"        // 2026-01-31
+                                 R"(\d\d?[ /][A-Z][a-z]{2}[ /]\d{4}[ :]|)"  // 31 Jan 2026
+                                 R"([A-Z][a-z]{2} +\d\d? |[01]\d{3} )))"    // Jan 31, 0131
+                                 R"(\d\d?:\d\d:\d\d([.,]\d+)?(Z| ?[-+]\d\d:?\d\d| UTC)?[\]"]?:?)");
+  const std::string head = line.substr(0, std::min<std::size_t>(line.find('\0'), 80));
+  const std::string found = stamp.match_in(head);
+  const std::size_t begin = head.find(found);
+  const std::size_t rest = line.find_first_not_of(" \t", begin + found.size());
+  if (found.empty() || begin > kLongestPrefix || rest == line.npos) return line;
+  return line.replace(begin, rest - begin, begin == 0 || line[begin - 1] == ' ' ? "" : " ");
 }
 
 }  // namespace quorate::sim::endings

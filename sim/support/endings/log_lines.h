@@ -1,7 +1,8 @@
-// Classifies a single line of a log, by its level and its words.
+// Classifies a single line of a log, by its level and its words, and removes its timestamp.
 #pragma once
 
 #include <cstdint>
+#include <string>
 #include <string_view>
 
 namespace quorate::sim::endings {
@@ -21,5 +22,8 @@ bool is_vague(std::string_view line);
 bool is_farewell(std::string_view line);
 // Returns whether the line has a word such as "error" or "warn", so that a report should show it.
 bool is_alarming(std::string_view line);
+
+// Returns `line` without a time at its beginning, or a date and time near its beginning.
+std::string without_timestamp(std::string line);
 
 }  // namespace quorate::sim::endings

@@ -7,4 +7,5 @@ endings_sources = files(
   'signature.cc', 'source_line.cc', 'symbolizer.cc', 'thread_dump.cc')
 
 support_tests += {'sim/support/endings': [
-  'formats', 'groups', 'last_words', 'rust_names', 'signature', 'symbolizer', 'thread_dump']}
+  'formats', 'groups', 'last_words', 'log_lines', 'rust_names', 'signature', 'symbolizer',
+  'thread_dump']}

@@ -68,7 +68,7 @@ void read_mysql(const Output& output, Causes& found) {
                        .end = at + 1});
     } else if (contains_any(line, {"[ERROR]"}) && line.ends_with("Aborting")) {
       const std::size_t first = output.find(0, {"[ERROR]"}).value_or(at);
-      found.push_back({.headline = reports::without_timestamp(output.text(first)),
+      found.push_back({.headline = without_timestamp(output.text(first)),
                        .exit_code = 1,
                        .line = first,
                        .end = at + 1});

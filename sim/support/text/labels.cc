@@ -1,7 +1,5 @@
 #include "sim/support/text/labels.h"
 
-#include <regex.h>
-
 #include <algorithm>
 #include <utility>
 
@@ -150,31 +148,6 @@ std::string log_label(std::string_view line) {
   if (!line.starts_with("{\"")) return std::string(line);
   return json_label(line,
                     {"ts", "time", "timestamp", "@timestamp", "$date", "caller", "stacktrace"});
-}
-
-std::string without_timestamp(std::string line) {
-  constexpr regoff_t kLongestPrefix = 24;  // such as a level, or a process's id
-  static const regex_t kStamp = [] {
-    regex_t compiled{};
-    // clang-format off
-    ::regcomp(&compiled,
-              "(^\\[?|(\\[|(ts|time)=\"?)?("
-              "[0-9]{4}[-/]?[0-9]{2}[-/]?[0-9]{2}[ T] ?|"       // 2026-01-31
-              "[0-9]{1,2}[ /][A-Z][a-z]{2}[ /][0-9]{4}[ :]|"    // 31 Jan 2026
-              "[A-Z][a-z]{2} +[0-9]{1,2} |[01][0-9]{3} ))"      // Jan 31, 0131
-              "[0-9]{1,2}:[0-9]{2}:[0-9]{2}([.,][0-9]+)?(Z| ?[-+][0-9]{2}:?[0-9]{2}| UTC)?[]\"]?:?",
-              REG_EXTENDED);
-    // clang-format on
-    return compiled;
-  }();
-  regmatch_t match{};
-  if (::regexec(&kStamp, line.substr(0, 80).c_str(), 1, &match, 0) != 0 ||
-      match.rm_so > kLongestPrefix)
-    return line;
-  const auto begin = static_cast<std::size_t>(match.rm_so);
-  const std::size_t rest = line.find_first_not_of(" \t", static_cast<std::size_t>(match.rm_eo));
-  if (rest == line.npos) return line;
-  return line.replace(begin, rest - begin, begin == 0 || line[begin - 1] == ' ' ? "" : " ");
 }
 
 bool is_part_of_date(std::string_view word) {

@@ -23,9 +23,6 @@ std::string log_label(std::string_view line);
 // program's output enters, so that patterns, readers and reports all see the same text.
 std::string without_colours(std::string_view line);
 
-// Returns `line` without a time at its beginning, or a date and time near its beginning.
-std::string without_timestamp(std::string line);
-
 // Returns whether `word` is the short name of a month or a weekday. Such words differ between a
 // real run and a simulated one, and after a clock was set back.
 bool is_part_of_date(std::string_view word);

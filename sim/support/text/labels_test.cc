@@ -54,20 +54,3 @@ TEST_CASE("labels: a log line of JSON begins with its level and message") {
   CHECK(without_colours("[\033[1;32mINF\033[0m] up \033[") == "[INF] up \033[");
   CHECK(log_label("plain {\"a\": 1}") == "plain {\"a\": 1}");
 }
-
-TEST_CASE("labels: a log line loses its timestamp, but no other time") {
-  const std::pair<std::string, std::string> lines[] = {
-      {"2026-01-01 00:00:03.000123 I | raft: up", "I | raft: up"},
-      {"raft2026/01/01 00:00:03 INFO: up", "raft INFO: up"},
-      {"7:M 01 Jan 2026 00:00:03.120 * Ready", "7:M * Ready"},
-      {"2026-01-01  0:00:03 0 [Note] InnoDB", "0 [Note] InnoDB"},
-      {"2026-01-01 00:00:03.120 UTC [12] LOG: up", "[12] LOG: up"},
-      {"[2026-01-01 00:00:03,120] INFO up", "INFO up"},
-      {R"(time="2026-01-01T00:00:03+01:00" level=info)", "level=info"},
-      {"I0101 00:00:03.000120 a.go:3 up", "I a.go:3 up"},
-      {"00:00:03 up", "up"}};
-  for (const auto& [line, rest] : lines) CHECK(without_timestamp(line) == rest);
-  for (const std::string line : {"next try at 12:00:01 today", "2026-01-01 00:00:03", "",
-                                 "the lease of this client ends at 2026-01-01 00:00:03 sharp"})
-    CHECK(without_timestamp(line) == line);
-}
