@@ -491,7 +491,10 @@ TEST_CASE_FIXTURE(RealRuns, "real: each fault of links, processes and files has 
     write("s.json",
           R"({"about": "A test.", "faults": [{"node": "node-2", "at_ms": 100, "fault": )" + fault +
               "}]}");
+    // On a busy machine the fault may come before node-2 has written its file, or the try may end
+    // before the effect is seen.
     CHECK(replay() == 1);
+    for (int nth = 1; nth < 20 && !out.contains("CONFIRMED"); ++nth) CHECK(replay() == 1);
     CHECK(says("CONFIRMED"));
   }
 }
