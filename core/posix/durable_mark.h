@@ -11,6 +11,8 @@
 // A member of the store writes both parts, and syncs them as the second step of each sync. A head
 // alone is only a lower bound, which is written after a sync, but is not synced then. Programs that
 // call serve() keep such a head, as do the store's folder formats 2 to 4.
+//
+// There are no two alternating copies: corruption of the newer one would silently take back an ack.
 #pragma once
 
 #include <cstdint>

@@ -1,3 +1,27 @@
+// The state of a node's doubt. These rules complete the argument in sim/docs/store/recovery.md.
+//
+// Catching up:
+// - A node stores that it is catching up before it takes anything from its leader. Otherwise a kill
+//   between the two steps of a sync would leave a fragment whose mark knows nothing.
+// - It ranks its log above an empty one, even while its own is empty, so that empty folders can't
+//   begin a new cluster in its presence.
+// - Only a leader that has its log can make a node catch up: a fixed one that has begun its
+//   generation, or an elected one with a committed record that the node lacks. At a first start
+//   there is no such record, so that start needs no further members.
+//
+// With a fixed leader, a follower with an unknown loss compares its last record with the last
+// durable one in the leader's hello. If its own is no older, its doubt ends: the leader has just
+// dropped its earlier acks, so no later commit rests on them. Otherwise it is catching up.
+//
+// With elections:
+// - The doubt ends when the node has stored every record that its leader had when they connected.
+// - A node with a certain loss refuses a vote, instead of abstaining, if what is left of its log is
+//   newer than the candidate's, since that may be the only copy.
+// - A node that has lost its promises may have forgotten a vote. So it refuses a candidate with an
+//   older log if that generation already has records.
+// - A voter's log is adopted only as it was at the vote, since a break can undo a truncation. If
+//   its next hello shows another log, a candidate asks for all votes again, and a winner steps
+//   down.
 #include "core/protocol/doubt.h"
 
 namespace quorate {

@@ -1,4 +1,9 @@
 // Compares each ack on the wire with the disks of its sender and of the leader.
+//
+// S2: An ack on the wire means that the record and all earlier records are durable on that
+// follower, and equal to the leader's. With elections, a node also reports its log when it
+// connects, votes, asks for votes or hands over records. No such message may claim more durable
+// records than the node has had.
 #pragma once
 
 #include "sim/store/check/store_check.h"

@@ -1,6 +1,10 @@
 // Finds answers that are out of order. An answer does not name its request, so the check looks for
 // one that does not fit: it is of the wrong kind, comes before its request, or shows a state that
 // the earlier requests did not leave.
+//
+// S11: On one connection, the n-th answer belongs to the n-th request, and requests take effect in
+// that order. A read sees the connection's earlier writes that were answered OK, and none of its
+// later writes.
 #pragma once
 
 #include <algorithm>

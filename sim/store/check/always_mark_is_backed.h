@@ -1,4 +1,7 @@
 // Compares high-water marks with what the disks say is committed.
+//
+// S14: No node announces or applies a record as committed before it is. The mark that a leader
+// sends to one peer never decreases.
 #pragma once
 
 #include <utility>

@@ -1,4 +1,8 @@
 // Compares the votes and generations that a node sends with its disk and its earlier messages.
+//
+// S12: In one generation a node votes for at most one candidate, and at most one node leads, even
+// across restarts. The leader is the candidate whose votes are on the disks of a majority. A vote
+// or a new generation is durable before the node sends any ack, vote or record that depends on it.
 #pragma once
 
 #include <utility>

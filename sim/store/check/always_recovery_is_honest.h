@@ -1,5 +1,11 @@
 // Compares the log that a node recovers with the simulator's record of what the node has written,
 // and of which bytes a fault has changed since.
+//
+// S7: After a start, a node's log equals the contents of its file up to the first break. The rest
+// is truncated, and that is synced before the node starts. If the break is before the mark, the
+// node reports a loss, and is in doubt until it has caught up (S30). A power loss alone never
+// causes doubt. A break in records that the mark's snapshot covers loses nothing, if that snapshot
+// is intact, but the node reports it.
 #pragma once
 
 #include <algorithm>

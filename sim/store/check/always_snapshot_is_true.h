@@ -1,4 +1,8 @@
 // Compares each snapshot that reaches a disk with a replay of the committed records.
+//
+// S18: A snapshot on disk, whether taken or installed, is complete. It contains exactly the state
+// that results from the committed records up to its LSN, including the sessions. The log before it
+// is dropped only after the snapshot is durable.
 #pragma once
 
 #include "sim/store/check/store_check.h"

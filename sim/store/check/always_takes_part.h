@@ -3,6 +3,8 @@
 //
 // L6: A node whose log is intact connects to its peers, and becomes a candidate when it hears no
 // leader. It refuses a vote only for a reason that its disk confirms, or because it hears a leader.
+//
+// It also refuses a pre-vote while a slow sync of its generation or vote is under way.
 #pragma once
 
 #include <algorithm>

@@ -1,6 +1,11 @@
 // Times each attempt of a request by the node's clock: from its arrival, or in a pipeline from the
 // last answer before it. A paused node must answer when it resumes, and a node with a full socket
 // when there is room. A node that goes down need not answer.
+//
+// S6: A timeout is sent exactly at the deadline; with elections it may come early. After a timeout
+// in a pipeline, the next wait counts from its request's arrival. A leader handles at most 128
+// requests of a connection at a time, and reads at most 1 MiB ahead. One that it has not read may
+// be answered late.
 #pragma once
 
 #include <algorithm>
