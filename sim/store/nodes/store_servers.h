@@ -2,6 +2,14 @@
 //
 // StoreServers decodes the nodes' frames (wire_tap.h), records and decisions (Facts), reports these
 // to a StoreObserver, and triggers the faults that wait for them.
+//
+// Besides its shorter timeouts, a simulated node differs from `quorate node` in these ways:
+// - Events that arrive together get a turn each, unless the scenario sets `gathers_percent`.
+// - It draws the same sequence of election timeouts after each restart.
+// - Only `wipe_disk` and `hides_damage` destroy the files `member` and `durable`.
+// - It writes no `discarded-OFFSET`; always_keeps_only_copy asks whether it would remove that file.
+// - The two steps of a sync take the time of one, and the last sync after SIGTERM takes none.
+// - The version in its answer to HELLO is a constant, so that a release changes no digest.
 #pragma once
 
 #include <array>
