@@ -3,6 +3,12 @@
 //
 // Here is what the library leaves to its users: a disk and a network (raft_io), and a state machine
 // (raft_fsm). The test takes snapshots, changes members, transfers leadership and looks for leaks.
+//
+// With libraft-dev installed, `meson compile -C build example_craft` builds it. In C-Raft 0.15.0,
+// `example_craft sweep short_reigns` finds a write that is confirmed while only one of three nodes
+// has it, and is then lost. The fork cowsql/raft has had the fix since 0.20.0. With snapshots, the
+// sweep also finds a crash when a follower is sent entries that it has compacted, and a leak when
+// the library is closed while it installs a snapshot.
 #include <quorate/memory.h>
 #include <quorate/registers.h>
 #include <quorate/test.h>
