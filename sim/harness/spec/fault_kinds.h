@@ -35,6 +35,18 @@
 //
 // If real programs can't suffer it, set `applies_to_real_programs = false` in its row. A real run
 // then skips it, and says so.
+//
+// Details that the fault model omits:
+// - A random fault always ends, except that a node may stay down if a quorum is left without it.
+// - A fault with `after` is injected when the node has handled that event. Only a crash of the
+//   acting node after an append, a sync, a message or an answer happens at once.
+// - A `hold` of programs lapses when the final checks begin.
+// - `strand` looks at each confirmation and each read, and again when a node restarts, or shortens
+//   or replaces a file. Clients read the stranded key before they overwrite it.
+// - A `crash` with `torn` loses up to half of the surviving unsynced bytes, and changes up to 24
+//   bytes at the file's new end. That does not apply to programs.
+// - `fail_call` spares the opening of files by default, since many programs treat any such error as
+//   a missing file.
 #pragma once
 
 #include <algorithm>

@@ -1,3 +1,10 @@
+// The rules for the body of a 2xx response.
+//
+// If the outermost JSON object has `err` or `error...` set, or "ok": false, the outcome of a write
+// is unknown, unless there is `confirmed_body`. `success` counts like `ok`, as does a `status` or
+// `result` of `ok`, `success`, `error` or `fail...`. An error that is empty, null, false or 0 does
+// not count. A read with an error has failed, unless the path `value` finds a value. body_signs.h
+// has the ambiguous cases.
 #include "sim/program/clients/http_interpreter.h"
 
 #include <algorithm>
