@@ -1,3 +1,13 @@
+// What each sync makes durable, beyond the rules of the manual. All of this follows ext4.
+//
+// - An fsync() after overwrites within 4 ms of the previous write finds the modification time
+//   unchanged. So it commits the journal only up to the change that gave the file its name.
+// - An fdatasync() after mere overwrites commits the journal only up to the file's creation.
+// - An overwrite with O_DIRECT is durable after the next sync of any file, which flushes the
+//   drive's cache. A write to new blocks with O_DIRECT is durable once the journal is committed.
+// - Stores to a shared mapping are noticed within 5 s, and from then on count as writes.
+// - A failed sync is also reported to each other open descriptor of the file, and by syncfs(). Its
+//   data still reaches the disk if the file has a writable mapping.
 #include "sim/linux/kernel/file_system.h"
 
 #include <sys/stat.h>

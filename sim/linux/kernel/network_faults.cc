@@ -1,6 +1,14 @@
 // The part of Network that breaks connections, and decides which bytes in flight still arrive.
 //
 // A write is divided at the bounds of its segments only when a fault comes between them.
+//
+// When a link is cut or blocked, or a sender loses power, the seed draws how many segments in
+// flight still arrive. After a partition, a connection resumes when its retransmission timer fires;
+// the pauses grow from 0.2 s (1 s for a new connection) to 120 s. The faults count as over only
+// when the last connection has resumed.
+//
+// One case differs from Linux. If only a connection's acknowledgements are blocked,
+// TCP_USER_TIMEOUT does not expire for the bytes that have arrived, while keepalives may.
 #include <algorithm>
 
 #include "core/base/mix.h"

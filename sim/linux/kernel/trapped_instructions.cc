@@ -1,3 +1,8 @@
+// Finds the instructions that the simulator emulates.
+//
+// The real processor still answers them in code that a JIT generates, in a stripped program without
+// unwind tables, and in an executable on the node's own disk. With `cpuid_fault`, CPUID is trapped
+// even there, and programs then do not try RDRAND.
 #include "sim/linux/kernel/trapped_instructions.h"
 
 #include <elf.h>
