@@ -1,3 +1,8 @@
+// Traps the system calls of real programs.
+//
+// Stores to mapped files and asynchronous I/O are not trapped, so they are never anchors. A slow
+// disk does not delay such stores, or I/O with RWF_NOWAIT. If a program handles a signal without
+// SA_RESTART, a trapped call may return EINTR.
 #include "sim/program/real/call_trap.h"
 
 // Before glibc 2.36, <sys/mount.h> does not compile after <linux/aio_abi.h>. In a unity build, a
