@@ -3,6 +3,9 @@
 //
 // Keys and values are bytes, and a line is UTF-8: what is not, and what begins with "bytes:", is
 // written as "bytes:" and hexadecimal digits. So different bytes stay different.
+//
+// A client that pipelines has several requests open, so client n appears as the processes n - 1,
+// n + 63, n + 127 and so on. The order among its open requests is not recorded.
 #pragma once
 
 #include <cstdint>
@@ -36,7 +39,7 @@ struct HistoryEvent {
 // Appends the line, with its line feed.
 void append_history_line(std::string& to, const HistoryEvent& event);
 
-// The bytes that a text of such a line stands for.
+// Returns the bytes that a string of such a line encodes.
 std::string bytes_of_history_text(std::string_view text);
 
 }  // namespace quorate::reports

@@ -1,4 +1,8 @@
 // The evidence for one promise or user-defined check: how often it was put to the test.
+//
+// A promise without evidence leaves a sweep undecided. In four cases it is only mentioned: the
+// promise is about a fault that never happened; it is `eventually_serves`; no run sent that kind of
+// request; or a test of replicas names no promise, and its clients sent no read.
 #pragma once
 
 #include <cstdint>

@@ -1,4 +1,9 @@
 // A failure on one screen: the few events of a run that show its cause.
+//
+// In JSON this is a failure's `short_story`. Its keys are `rows` (`at_us`, `who`, `what`, `event`,
+// `fault`, `rank`), `nodes` (`name`, `state`, `value`, `last_line`), `conditions`, `differences`,
+// `cause`, `replay` and `partly_shrunk`. A shrunk run also has `shrunk_to`, `scenario` and `seed`.
+// The other keys are as in a violation.
 #pragma once
 
 #include <cstdint>

@@ -253,7 +253,7 @@ std::string never_answered(const SweepResult& sweep) {
 
 std::string given_up_text(const SweepResult& sweep) {
   std::uint64_t runs = 0;
-  std::string first, reason;  // an empty reason stands for kAtLimit
+  std::string first, reason;  // an empty reason means kAtLimit
   for (const KeptFailure& kept : sweep.kept) {
     if (kept.outcome != KeptOutcome::no_verdict || ++runs > 1) continue;
     first = kept.file;

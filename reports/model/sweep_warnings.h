@@ -9,7 +9,7 @@
 
 namespace quorate::reports {
 
-// In --allow and --deny, this stands for each warning that neither of them names.
+// In --allow and --deny, this selects each warning that neither of them names.
 inline constexpr const char* kAllWarnings = "all";
 
 struct Warning {

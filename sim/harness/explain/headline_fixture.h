@@ -13,7 +13,7 @@
 // Returns how many events the headline names.
 inline int check_rows_of_headline(const std::string& screen) {
   using quorate::sim::LinePattern;
-  // The words for an event, and those of its row. A $ stands for the last group.
+  // The words for an event, and those of its row. A $ is replaced by the last group.
   constexpr std::pair<const char*, const char*> kEvents[] = {
       {R"((write of|had read|found|SET k\d+) (c\d+\.\d+))", R"((SET|CAS) .*$|is set)"},
       {R"(client (\d+) found)", R"(client-$ +(GET|CAS|DEL|gets an answer))"},

@@ -53,7 +53,7 @@ auto requests_of(auto& file, sim::linear::OpId id) {
                    std::ranges::upper_bound(file.requests, place, {}, place_of));
 }
 
-// Both functions throw ScenarioError, with file, line and cause in one line. `name` stands for the
+// Both functions throw ScenarioError, with file, line and cause in one line. `name` identifies the
 // file in messages. `initial` is the value that every register begins with, as JSON text. The
 // default is null, or "" in a history that follows Porcupine's model of a key-value store.
 HistoryFile read_history(std::istream& in, const std::string& name,

@@ -1,6 +1,11 @@
 // Turns the events of a history of transactions, or of a log, into its workload's requests.
 //
 // history_file pairs the events. sim/docs/reference/histories.md describes the formats.
+//
+// Kafka tests mark no poll as final, so a confirmed value that no poll returns may be lost, or just
+// not read yet. It is a skipped offset if some poll returns a higher one, and the file has the
+// result of every poll. Otherwise the history is undecided. A transaction counts as its individual
+// sends and polls; if it fails, none of its values may appear.
 #pragma once
 
 #include <map>

@@ -77,7 +77,7 @@ bool FailureMatch::fits(const LinePattern& pattern, const Violated& failure,
 }
 
 std::string match_for(const endings::Signature& signature) {
-  // A * stands for words with a digit. Without them, the rest may fit any other message.
+  // A * replaces words with a digit. Without them, the rest may fit any other message.
   const auto pattern_of = [](const std::string& field) {
     std::vector<std::string> literals;
     for (const auto part : std::views::split(field, '*'))

@@ -19,7 +19,7 @@ class FailureMatch {
   // Returns whether the failure is of that role, and the pattern is found in its message, its
   // group, its stack or the stack of a waiting thread. The pattern may span a message and a stack.
   bool fits(const Violated& failure, const Scenario& scenario) const;
-  // Returns whether the failure also fits if no placeholder stands for words of unknown value.
+  // Returns whether the failure also fits if a placeholder without a value matches only itself.
   bool fits_surely(const Violated& failure, const Scenario& scenario) const;
 
  private:

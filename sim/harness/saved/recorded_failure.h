@@ -18,7 +18,7 @@ namespace quorate::sim {
 // Whether a sweep counts a failure as the recorded one, from the worst answer to the best.
 enum class Cover : std::uint8_t {
   none,
-  guessed,  // only if a placeholder without a value stands for the failure's words
+  guessed,  // only if a placeholder without a value may match any words
   sure,
 };
 

@@ -13,7 +13,7 @@ namespace quorate::sim {
 namespace {
 
 constexpr std::uint64_t kTestsPart = 10;  // regression tests get one part in ten
-// A swarm with variations stands for many swarms: it gets a further share for this many of them.
+// A swarm with variations counts as many swarms: it gets a further share for this many of them.
 constexpr double kVariationsPerShare = 5;
 
 // Tests that run all together get one share for this many of them.

@@ -1,4 +1,7 @@
 // How the seeds of a user's test share the checkpoints that follow its imports.
+//
+// The runs of one Python checkpoint share the seed of hash(), the time of day, and random data from
+// an import. So the bound on the failure rate counts them as one run.
 #pragma once
 
 #include <cstdint>

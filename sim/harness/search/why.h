@@ -13,6 +13,10 @@
 //
 // The runs of a moment continue from just after its event. So a power loss can have 100 % there and
 // less in the table of faults, where it may destroy different data in each run.
+//
+// A fault is needed if the original run does not fail in this way without it, and the continuations
+// fail at most half as often without it. It is unclear instead if fewer than three more runs fail
+// with it than without it. Runs without a verdict count as not failing.
 #pragma once
 
 #include <cstdint>

@@ -2,6 +2,8 @@
 //
 //   submit job-7   is answered once the system has accepted that job
 //   list           is answered by the jobs that were done, each as often as it was done
+//
+// Under either promise, a job may be listed only if it was submitted, and that has not failed.
 #pragma once
 
 #include "sim/harness/workload/text_workload.h"

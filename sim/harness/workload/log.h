@@ -4,6 +4,13 @@
 //   poll TOPIC OFFSET    is answered by OFFSET:VALUE ..., some of the entries from that offset on
 //
 // Offsets may have gaps, so only an offset that some answer shows counts as skipped or lost.
+//
+// A poll may be stale. These rules are always checked:
+// - An offset has only one value, and a value has only one offset.
+// - The confirmed sends of one client to one topic get increasing offsets.
+// - A poll returns a value only if it was sent to that topic, and that send has not failed.
+// - The offsets in a poll increase from the one asked for, and skip none that an answer has shown.
+// - The final polls find every value that was ever confirmed or polled.
 #pragma once
 
 #include "sim/harness/workload/text_workload.h"
