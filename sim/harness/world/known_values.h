@@ -15,6 +15,8 @@ class KnownValues {
  public:
   struct Known {
     std::string key, value;
+    // A `strand` has already tested its copies. Its own restarts must not set off the next one.
+    bool is_tested = false;
   };
   struct Stranded {
     std::string key;      // empty: none, or no client knows of the value yet
@@ -40,6 +42,7 @@ class KnownValues {
   void strand(std::string_view value, NodeSet holders, Time from, Time until) {
     const auto known = std::ranges::find(newest_, value, &Known::value);
     stranded_ = {known == newest_.end() ? "" : known->key, holders, from, until};
+    for (Known& one : newest_) one.is_tested = true;
   }
   const Stranded& stranded() const { return stranded_; }
 

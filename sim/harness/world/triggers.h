@@ -97,7 +97,8 @@ class Triggers {
   }
   // Called when a node may have lost what it had stored.
   void doubt_copies() {
-    for (const KnownValues::Known& known : known_.newest()) confirm(known.value);
+    for (const KnownValues::Known& known : known_.newest())
+      if (!known.is_tested) confirm(known.value);
   }
   // They are followed only while a watch is armed.
   KnownValues& known() { return known_; }

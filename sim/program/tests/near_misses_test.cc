@@ -35,10 +35,10 @@ struct Copies : Programs {
     write("system.json", R"({"nodes": 3, "run": "./node", "env": {"ID": "{id}"},
         "client": "resp://{address}:6379"})");
   }
-  bool strands(const std::string& workload) {
+  bool strands(const std::string& workload, const std::string& faults = kStrand) {
     write("s.json", R"({"network": {"split_percent": 0}, "workload": )" + workload +
                         R"(, "faults": [{"fault": "cut", "node": "node-3", "at_ms": 500}, )" +
-                        kStrand + "]}");
+                        faults + "]}");
     REQUIRE_MESSAGE(run("$Q replay s.json --system system.json --trace") < 2, err);
     return out.contains("it is durable only on node-1");
   }
@@ -57,6 +57,13 @@ TEST_CASE_FIXTURE(Copies, "near misses: a value that is read is stranded without
   CHECK_FALSE(strands(R"({"writes": 1, "reads_percent": 100})"));
   build(1);
   CHECK(strands(R"({"writes": 1, "reads_percent": 100})"));
+}
+
+TEST_CASE_FIXTURE(Copies, "near misses: the restarts of one strand do not set off the next") {
+  build(1);
+  REQUIRE(strands(R"({"writes": 1})", std::format("{0}, {0}", kStrand)));
+  CHECK(out.find("ms  FAULT: a client knows") == out.rfind("ms  FAULT: a client knows"));
+  CHECK(says("ms  FAULT: a client knows"));
 }
 
 TEST_CASE("near misses: a stranded key is read before it is overwritten") {
@@ -88,6 +95,38 @@ TEST_CASE("near misses: a confirmed write is read at once at a node that is cut 
       if (!programs.out.contains("client-1: asks 127.0.1." + number + ":6379: SET"))
         CHECK(programs.says("client-2: asks 127.0.1." + number + ":6379: GET"));
     }
+}
+
+TEST_CASE("near misses: a read at a node that is cut off is not abandoned if answers are timed") {
+  Programs programs;
+  programs.make_server("", R"(if (strstr(in, "GET")) usleep(200000), answer = "$-1\r\n")");
+  programs.write("system.json", R"({"nodes": 3, "run": "./node", "leader": "never printed",
+      "answers_within_ms": 1000, "client": "resp://{address}:6379"})");
+  programs.write("s.json", R"({"network": {"split_percent": 0}, "workload": {"clients": 2,
+      "writes": 1, "reads_percent": 1, "tests_old_leader_percent": 100}, "faults": [
+      {"fault": "partition", "at_ms": 0, "for_ms": 500, "node": "node-3"}]})");
+  programs.run("$Q replay s.json --system system.json --trace");
+  CHECK(programs.says("client-2: asks 127.0.1.3:6379: GET"));
+  CHECK(programs.says("client-2: GET k0: gets nothing"));
+}
+
+TEST_CASE("near misses: one write at a new leader serves all reads at the old one") {
+  Programs programs;
+  programs.make_server(R"(const int id = atoi(argv[1]);
+      if (id < 3 && fork() == 0) usleep(id * 300000), puts("leads"), exit(0);)",
+                       R"(dprintf(client, strstr(in, "GET") ? "-BUSY\r\n" : "+OK\r\n"); break)");
+  programs.write("system.json", R"({"nodes": 3, "run": "./node {id}", "leader": "leads",
+      "warm_up_ms": 400, "client": "resp://{address}:6379"})");
+  programs.write("s.json", R"({"network": {"split_percent": 0}, "workload": {"clients": 2,
+      "writes": 1, "reads_percent": 1, "tests_old_leader_percent": 100}, "faults": [
+      {"fault": "cut", "node": "node-3", "at_ms": 1000}]})");
+  programs.run("$Q replay s.json --system system.json --trace");
+  const std::string& out = programs.out;
+  constexpr const char* kRead = "client-2: asks 127.0.1.1:6379: GET";
+  constexpr const char* kWrite = "client-2: asks 127.0.1.2:6379: SET";
+  CHECK(out.find(kRead) < out.rfind(kRead));
+  CHECK(out.find(kWrite) < out.find(kRead));
+  CHECK(out.rfind(kWrite) == out.find(kWrite));
 }
 
 TEST_CASE("near misses: a hold spares the dial, so that a later message overtakes the held one") {
