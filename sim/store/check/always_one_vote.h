@@ -23,12 +23,12 @@ class AlwaysOneVote : public Guarantee {
     const Ballot vote{said.frame.proposed, said.stands() ? said.node : said.peer};
     speaks_in(said, vote.generation);
     const Ballot before = std::exchange(last_vote_[said.node], vote);
-    if (!log(said.node).has_vote(vote.generation, vote.candidate))
-      violate("{} sent its vote for {} in {} before it was on its disk", said.node, vote.candidate,
-              vote.generation);
     if (before.generation == vote.generation && before.candidate != vote.candidate)
       violate("{} votes for {} in {}, but has already voted for {}", said.node, vote.candidate,
               vote.generation, before.candidate);
+    if (!log(said.node).has_vote(vote.generation, vote.candidate))
+      violate("{} sent its vote for {} in {} before it was on its disk", said.node, vote.candidate,
+              vote.generation);
   }
   // A node that has lost its mark may vote again in a generation in which its vote elected nobody.
   // AlwaysOneLeaderByVotes still counts the lost votes.

@@ -90,7 +90,7 @@ const Mistake kMistakes[] = {
      "the lesson; etcd #13951", plant<Bug::ignores_crc_failure>("reships_after_crc_failure")},
     // ---- the wait
     {"restarts_timeout", "restarts the timeout at each wake-up",
-     "capnproto #580, ClickHouse #109602",
+     "the lesson; capnproto #580, ClickHouse #109602",
      QUORATE_WRONG(wait_deadline, (Time began, Duration timeout, Time woken_last),
                    std::max(began, woken_last) + timeout)},
     {"waits_for_ever", "has no deadline", "Tarantool #11709",
