@@ -161,7 +161,7 @@ const Fields<FaultEntry>& all_keys() {
              "wal/*.log`; see the fault model",
              kProcesses}),
       field("nth", &FaultEntry::nth, whole(1, kMostEvents),
-            {"which call at the `site` triggers the fault, counted from its start", kProcesses}),
+            {"which call at the `site` triggers the fault, counted from `at_ms`", kProcesses}),
       field("error", &FaultEntry::error, words(words_of<CallError>()), "what the call returns"),
       field("keeps_cache", &FaultEntry::keeps_cache, of_kind(ShapeKind::flag),
             {"whether the node restarts without a reboot after the failed sync, and so still reads "
