@@ -273,11 +273,8 @@ std::vector<Swarm> trimmed_swarms(
     const bool has_point = trimmer.trim(swarm, format.shape());
     if (!has_point && !is_costly) continue;
     if (adapt) adapt(name, swarm);
-    const bool is_in_use = name == "calm" || row.shares_of_one_node + row.shares_of_cluster > 0 ||
-                           (!is_costly && row.is_for_cheap);
-    swarms.push_back({name, json_text(swarm),
-                      has_point && (is_costly ? shares > 0 && !row.is_on_demand : row.is_for_cheap),
-                      !is_in_use});
+    const bool is_default = is_costly ? shares > 0 && !row.is_on_demand : row.is_for_cheap;
+    swarms.push_back({name, json_text(swarm), has_point && is_default});
   }
   return swarms;
 }
@@ -286,7 +283,7 @@ std::vector<NamedScenario> named_scenarios(const std::vector<Swarm>& swarms) {
   std::vector<NamedScenario> all;
   all.reserve(swarms.size());
   for (const Swarm& swarm : swarms)
-    all.push_back({swarm.name, swarm.text, {}, swarm.is_default, swarm.is_retired});
+    all.push_back({swarm.name, swarm.text, {}, swarm.is_default});
   return all;
 }
 

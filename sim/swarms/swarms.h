@@ -28,7 +28,6 @@ struct Swarm {
   std::string name;
   std::string text;
   bool is_default = true;
-  bool is_retired = false;
 };
 
 // A sweep of replicas makes thousands of runs, so one swarm that combines all faults is enough. A

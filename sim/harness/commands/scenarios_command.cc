@@ -47,8 +47,7 @@ int run_scenarios(const sim::NodeKind& kind, const ScenariosRequest& request) {
   result.folder = std::filesystem::path(all.front().file).parent_path().string();
   sim::reading::Words known;
   const bool is_overview = request.words.empty() && !request.all && !request.json;
-  for (const auto& [name, text, file, is_default, is_retired] : all) {
-    if (is_retired && is_overview) continue;
+  for (const auto& [name, text, file, is_default] : all) {
     // It has no file that one could open.
     if (file.empty() && request.words == std::vector{name})
       return exit_code(kFine, print(std::string(text)));
@@ -79,8 +78,7 @@ void declare(Command& command, ScenariosRequest& request, const sim::NodeKind& /
   command.add("WORD", &request.words,
               "list only the scenarios that have all these words in their name, profile or "
               "description; the exact name of a built-in one prints its JSON");
-  command.add("--all", &request.all,
-              "list every scenario with its whole description, also retired swarms");
+  command.add("--all", &request.all, "list every scenario with its whole description");
   command.add("--json", &request.json, "print one JSON array");
 }
 

@@ -37,7 +37,6 @@ struct NamedScenario {
   std::string_view text = {};  // the JSON of a scenario that is compiled in
   std::string file = {};       // the path of any other scenario
   bool is_default = true;      // a sweep that names no scenario runs it
-  bool is_retired = false;     // it has left the default sweep, but still runs by name
 };
 
 // A bug that can be switched on, to see whether the tests find it.

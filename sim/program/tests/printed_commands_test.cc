@@ -47,15 +47,6 @@ TEST_CASE("printed commands: a shrunk scenario that passes offers a sweep of oth
   check_printed(programs, "$Q replay smaller.json", 1);
 }
 
-TEST_CASE("printed commands: retired swarms are listed only on request") {
-  Programs programs;
-  programs.make_server("", "");
-  for (const std::string request : {"", "--all", "--json", "reigns"}) {
-    REQUIRE(programs.run("$Q scenarios --system system.json " + request) == 0);
-    CHECK((programs.out.find("short_reigns") == std::string::npos) == request.empty());
-  }
-}
-
 TEST_CASE("printed commands: the list of scenarios marks those that a default sweep runs") {
   Programs programs;
   programs.make_server("", R"(if (strstr(in, "GET")) answer = "-BUSY\r\n")");
