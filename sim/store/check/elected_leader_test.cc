@@ -94,12 +94,12 @@ TEST_CASE("elected: a vote that a crash took away, may be given to another") {
 }
 
 TEST_CASE("elected: a vote that was torn and cut off, is not on the disk when the file has grown") {
-  const auto sentence_of_vote_for = [](std::uint32_t candidate) {
+  const auto sentence_of_vote_for = [](Trial::Who candidate) {
     Trial trial(elected());
     trial.enter(2, 1, 1);
     trial.checker.crashed(NodeId(2), Bytes(trial.file_size(2)), ByteCount());
     trial.cut_file(2, 0).enter(2, 1, 3).sync(2).vote(2, candidate, 1);
-    return trial.verdict().empty() ? std::string() : std::string(trial.sentence());
+    return trial.sentence();
   };
   CHECK(sentence_of_vote_for(3).empty());
   CHECK(sentence_of_vote_for(1) ==
