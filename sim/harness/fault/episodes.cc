@@ -76,7 +76,7 @@ class EpisodePlanner {
   void rival() {
     constexpr std::int64_t kAlone = 100, kAloneForMs = 500;
     const std::uint32_t size = count_of(peers_.founders);
-    if (size < 3 || !offers_.has_fault(FaultKind::partition)) return;
+    if (size < 2 || !offers_.has_fault(FaultKind::partition)) return;
     const auto draw = [this](std::uint64_t bound, std::uint64_t nth) {
       return Choice(plan_.world.seed).below(bound, Purpose::fault_victim, 1, nth);
     };

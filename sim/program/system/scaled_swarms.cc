@@ -51,6 +51,10 @@ class Scaler {
     if (word == "survives_minority")
       return system_.has_roles ? system_.may_lose_nodes()
                                : system_.survives_minority && system_.sizes.max > 2;
+    if (word == "peers")
+      return !system_.has_roles || std::ranges::any_of(system_.roles, [](const Role& role) {
+        return count_of(role.founders) > 1 && role.offers.has_fault(FaultKind::partition);
+      });
     // Most programs send no datagrams. Unlike this fault, `lost_percent` leaves their runs alone.
     if (word == "drop") return false;
     if (word == "first_data") return system_.why_no_data().empty();

@@ -97,6 +97,18 @@ TEST_CASE("scaled swarms: a rival loses the leader first, and a restart comes wi
   CHECK(restarts > 0);
 }
 
+TEST_CASE("scaled swarms: an episode that does not fit the cluster leaves no run without faults") {
+  for (const char* keys :
+       {R"("nodes": 2)", R"("roles": {"main": {}, "copy": {}}, "clients_ask": "main")"}) {
+    const DefaultSweep sweep(keys);
+    for (const auto& [name, swarm] : sweep.swarms)
+      sweep.for_each_plan(name, [&](const Scenario& scenario, const Plan& plan) {
+        if (scenario.random_faults.episode != Episode::none)
+          CHECK_MESSAGE(!plan.faults.empty(), name, " with ", keys);
+      });
+  }
+}
+
 TEST_CASE("scaled swarms: with a bare quorum, the faults hit the nodes that remain") {
   std::set<NodeId> absent_nodes;
   const auto check = [&](const Scenario& scenario, const Plan& plan) {
