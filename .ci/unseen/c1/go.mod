@@ -1,3 +1,0 @@
-module paxoskv
-
-go 1.19

@@ -1,3 +1,0 @@
-module pullkv
-
-go 1.19
