@@ -282,8 +282,7 @@ std::vector<Swarm> trimmed_swarms(
 std::vector<NamedScenario> named_scenarios(const std::vector<Swarm>& swarms) {
   std::vector<NamedScenario> all;
   all.reserve(swarms.size());
-  for (const Swarm& swarm : swarms)
-    all.push_back({swarm.name, swarm.text, {}, swarm.is_default});
+  for (const Swarm& swarm : swarms) all.push_back({swarm.name, swarm.text, {}, swarm.is_default});
   return all;
 }
 

@@ -571,9 +571,9 @@ void add_result_options(Command& command, SweepRequest& request) {
 
 void declare(Command& command, SweepRequest& request, const sim::NodeKind& kind) {
   command.help = "Run scenarios with many seeds and report what fails";
-  command.add("FILE", &request.scenarios,
-              scenario_help(kind) +
-                  "; or a folder of such files (optional for programs and replicas)");
+  command.add(
+      "FILE", &request.scenarios,
+      scenario_help(kind) + "; or a folder of such files (optional for programs and replicas)");
   add_seed_options(command, request, "scenario");
   command.add(
       "--keep-going", &request.keep_going,
