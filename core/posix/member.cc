@@ -93,14 +93,20 @@ Start start_in_folder(const MemberConfig& config, FileDisk& disk) {
                     .mark = disk.found_mark().trusted(),
                     .keeps_mark = config.synced,
                     .rejoins = config.rejoins};
-  if (claim)
-    found.cluster = claim->cluster;
-  else  // After a rescue, the cluster's log may lack records that only the copies have.
-    keep_all_discarded(config.folder);
+  if (claim) found.cluster = claim->cluster;
+  // After a rescue, or a part of one, the cluster's log may lack records that only the copies have.
+  if (!claim || !found.mark) keep_all_discarded(config.folder);
   const Start start = plan_start(config.node, found, random_number());
   disk.start_with(start.mark);
   claim_folder(config.folder, claim, start.config);
   return start;
+}
+
+// Returns whether the log has nothing of `generation` or an earlier one. If a repair ends so, no
+// member had the lost records, and the cluster has begun anew.
+bool begins_after(const Wal& wal, Generation generation) {
+  return wal.base().is_none() &&
+         (wal.last_lsn().is_none() || wal.generation_at(Lsn(1)) > generation);
 }
 
 std::vector<std::string> addresses_of(const MemberConfig& config) {
@@ -202,6 +208,9 @@ void Member::report() {
   }
   for (const Fact& fact : driver_.facts()) {
     has_seen_data_ |= fact.kind == FactKind::peer_connected && !fact.lsn.is_none();
+    if (fact.kind == FactKind::doubt_ended &&
+        begins_after(driver_.node()->log().wal(), start_.mark.generation))
+      keep_all_discarded(config_.folder);
     if (const std::string notice = notice_of(fact); !notice.empty() && ears_.notice)
       ears_.notice(notice);
     if (ears_.fact) ears_.fact(fact);

@@ -264,11 +264,12 @@ TEST_CASE("node: a torn tail, is cut and spoken of; damage within, is spoken of 
 
 namespace {
 
-// A cluster with a fixed leader, whose last member's log breaks in its first write.
+// A cluster with a fixed leader and at most one follower. One log breaks in its first write.
 class BrokenSite : public Site {
  public:
-  explicit BrokenSite(std::uint32_t members) : Site(members), name_(node_name(NodeId(members))) {
-    const std::unique_ptr<Run> leader(members > 1 ? new Run(run("leader")) : nullptr);
+  BrokenSite(std::uint32_t members, std::string broken) : Site(members), name_(std::move(broken)) {
+    const char* const other_name = name_ == "leader" ? "follower-1" : "leader";
+    const std::unique_ptr<Run> other(members > 1 ? new Run(run(other_name)) : nullptr);
     Run member = run(name_);
     REQUIRE(comes_true([&] { return serves(*this); }));
     REQUIRE(write_large().is_ok());
@@ -296,7 +297,7 @@ class BrokenSite : public Site {
 }  // namespace
 
 TEST_CASE("node: a full disk gives up the copy of a repair, but none that may be the only one") {
-  BrokenSite site(2);
+  BrokenSite site(2, "follower-1");
   const std::string earlier = site.data("follower-1") + "/discarded-1";
   std::ofstream(earlier) << "of an earlier release";
   bool is_spare = true;
@@ -320,16 +321,35 @@ TEST_CASE("node: a full disk gives up the copy of a repair, but none that may be
 }
 
 TEST_CASE("node: a lone member keeps its copy when the disk is full") {
-  BrokenSite site(1);
-  SUBCASE("that it saves before the rescue") { site.save_copy(); }
-  SUBCASE("that it saves at the rescue") {}
-  site.rescue();
+  BrokenSite site(1, "leader");
+  SUBCASE("that it saves before the rescue") {
+    site.save_copy();
+    site.rescue();
+  }
+  SUBCASE("that it saves at the rescue") { site.rescue(); }
+  SUBCASE("from before it has lost its mark") {
+    site.save_copy();
+    fs::remove(site.data("leader") + "/durable");
+  }
   const Run member = site.run("leader");
   REQUIRE(member.says("serves clients"));
   site.fill_disk(member);
   CHECK(site.write_large().is_ok());
   CHECK_FALSE(site.write_large().is_ok());
   CHECK(member.says(". " + site.copy() + " is kept"));
+  CHECK(fs::exists(site.copy()));
+}
+
+TEST_CASE("node: a copy stays if the cluster has begun anew without its records") {
+  const BrokenSite site(2, "leader");
+  fs::remove_all(site.data("follower-1"));
+  fs::create_directory(site.data("follower-1"));
+  const Run leader = site.run("leader"), follower = site.run("follower-1");
+  REQUIRE(leader.says("serves clients"));
+  BrokenSite::fill_disk(leader);
+  CHECK(site.write_large().is_ok());
+  CHECK_FALSE(site.write_large().is_ok());
+  CHECK(leader.says("the disk is full"));
   CHECK(fs::exists(site.copy()));
 }
 
