@@ -73,7 +73,7 @@ struct AlwaysRecoveryIsHonest : Diagnostic {
   }
 
   void on(const event::Answered& answered) const {
-    if (evidence().is(kFixedLeader) && evidence().lacks_records(kLeader) &&
+    if (evidence().is(kFixedLeader) && sends_without_records(kLeader) &&
         answered.outcome != Outcome::error)
       violate("the leader answered a request before it had recovered its damaged log");
   }

@@ -64,9 +64,7 @@ class AlwaysVoteIsEarned : public Diagnostic {
   [[gnu::noinline]] void takes_part(NodeId node, NodeId peer, const TappedFrame& frame) {
     const DiskLog& own = log(node);
     const Position claimed{frame.log_generation, frame.log_end};
-    // The facts of a turn are told after its messages.
-    if (evidence().lacks_records(node) &&
-        !(driver_on(node) != nullptr && has_decided(node, FactKind::doubt_ended)))
+    if (sends_without_records(node))
       near_miss("{} took part in an election before it had recovered its damaged log", node);
     if (frame.kind == TappedKind::vote_request) {
       best_offer_[node] = std::max(best_offer_[node], claimed);

@@ -39,6 +39,12 @@ class Diagnostic : public Guarantee {
   bool has_decided(NodeId node, FactKind kind) const {
     return std::ranges::contains(evidence().servers->decided(world(), node), kind, &Fact::kind);
   }
+  // Like StoreEvidence::lacks_records(), for a message or an answer. The facts of its turn are told
+  // after it, and may end the doubt.
+  bool sends_without_records(NodeId node) const {
+    return evidence().lacks_records(node) &&
+           !(driver_on(node) != nullptr && has_decided(node, FactKind::doubt_ended));
+  }
 };
 
 }  // namespace quorate::sim

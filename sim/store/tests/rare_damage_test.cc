@@ -644,4 +644,16 @@ TEST_CASE("rare damage: an interrupted snapshot has left a copy of a broken chun
     "damage_disk", "at_ms": 210, "node": "node-2", "among_last": 10}]})");
 }
 
+TEST_CASE("rare damage: a leader answers a read in the turn that ends its repair") {
+  passes(R"(
+    {"seed": 5, "cluster": {"followers": 1, "quorum": "majority_of_all", "gathers_percent": 100},
+    "network": {"delay": 200, "split_percent": 0, "join_percent": 0, "short_write_percent": 0},
+    "disk": {"sync": {"min": 100, "max": 12000}}, "workload": {"writes": 4, "think_us": 57884,
+    "reads_percent": 20}, "faults": [{"fault": "crash", "after": {"did": "append", "from_ms": 20},
+    "node": "actor", "restart_after_ms": 0, "kills": true}, {"fault": "pause", "at_ms": 210,
+    "node": "leader", "for_ms": 2}, {"fault": "damage_disk", "at_ms": 0, "node": "leader",
+    "among_last": 3}, {"fault": "crash", "at_ms": 40, "node": "leader", "restart_after_ms": 50,
+    "kills": true}]})");
+}
+
 }  // namespace rare_damage_test
