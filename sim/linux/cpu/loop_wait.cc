@@ -20,8 +20,11 @@ constexpr std::int64_t kStopsPerFailedCheck = 256;
 
 void LoopWait::resume(const Space& space, const Registers& registers) {
   if (is_in_doubt) return;
-  if (const std::uint64_t words = digest_of_words(space); std::exchange(words_, words) != words)
+  if (const std::uint64_t words = digest_of_words(space); std::exchange(words_, words) != words) {
     states_.clear();
+    if (resumed_.size() >= kMostNewStates) resumed_.clear();
+    resumed_.insert(digest_of_state(words, registers));
+  }
   if (registers.rip == at_) add_state(registers);
 }
 
@@ -36,7 +39,9 @@ bool LoopWait::arrive(const Space& space, const Registers& registers) {
 bool LoopWait::is_over() const { return new_states_in_a_row_ > kMostNewStates; }
 
 bool LoopWait::may_have_work(const Space& space, const Registers& registers) const {
-  return has_stored_ && registers.rip == at_ && digest_of_words(space) != words_;
+  if (!has_stored_ || registers.rip != at_) return false;
+  const std::uint64_t words = digest_of_words(space);
+  return words != words_ && !resumed_.contains(digest_of_state(words, registers));
 }
 
 bool LoopWait::begins_check() {
@@ -82,12 +87,16 @@ std::uint64_t LoopWait::digest_of_words(const Space& space) const {
   return digest.value();
 }
 
+std::uint64_t LoopWait::digest_of_state(std::uint64_t words, const Registers& registers) {
+  Digest digest;
+  digest.add(words);
+  for (const auto one : kRegisterByNumber) digest.add(registers.*one);
+  return digest.value();
+}
+
 // Returns whether the state is new.
 bool LoopWait::add_state(const Registers& registers) {
-  Digest digest;
-  digest.add(words_);
-  for (const auto one : kRegisterByNumber) digest.add(registers.*one);
-  state_ = digest.value();
+  state_ = digest_of_state(words_, registers);
   const bool is_new = states_.insert(state_).second;
   is_checked_ = is_checked_ && !is_new;
   return is_new;

@@ -30,7 +30,9 @@ class LoopWait {
   // Returns whether the thread has worked for so long that the wait is over.
   bool is_over() const;
   // Returns whether the thread takes its work from this loop, and another one has changed what it
-  // watches. Two threads that take turns would otherwise sleep through each other's steps.
+  // watches. Two threads that take turns would otherwise sleep through each other's steps. A state
+  // in which it has been resumed before is no work, or two threads that hammer one lock until they
+  // are stopped would never nap.
   bool may_have_work(const Space& space, const Registers& registers) const;
 
   // Returns whether to check the repeated state now.
@@ -51,12 +53,14 @@ class LoopWait {
 
   bool watch(const IdlePass& pass);
   std::uint64_t digest_of_words(const Space& space) const;
+  static std::uint64_t digest_of_state(std::uint64_t words, const Registers& registers);
   bool add_state(const Registers& registers);
 
   Address at_;
   std::vector<Address> watched_;
-  std::set<Address> changing_;      // the words that checks have seen change
-  std::set<std::uint64_t> states_;  // since another thread last changed a watched word
+  std::set<Address> changing_;       // the words that checks have seen change
+  std::set<std::uint64_t> states_;   // since another thread last changed a watched word
+  std::set<std::uint64_t> resumed_;  // recent states that such a change has led to
   std::uint64_t words_ = 0, state_ = 0, checked_state_ = 0;  // digests
   int new_states_in_a_row_ = 0;
   bool has_stored_ = false;  // a pass has changed a watched word

@@ -161,6 +161,19 @@ TEST_CASE_FIXTURE(Spins, "spins: two threads that take turns do not sleep throug
   CHECK(output() == "1");
 }
 
+TEST_CASE_FIXTURE(Spins, "spins: threads that only undo each other's stores take naps") {
+  build(R"(
+    volatile long stop, owner;
+    void* hammer(void* me) { while (!stop) owner = (long)me; }
+    int main(void) {
+      pthread_t others[2];
+      for (long n = 0; n < 2; ++n) pthread_create(&others[n], 0, hammer, (void*)(n + 1));
+      usleep(50000), stop = 1;
+    })");
+  REQUIRE_MESSAGE(run("$Q test --seeds 1 --jobs 1 --json -- ./node") == 0, out, err);
+  CHECK(nlohmann::json::parse(out).at("scenarios").at(0).at("cost") < 10'000);
+}
+
 // A loop that is mistaken for work loses its breakpoint, and is then found again.
 TEST_CASE_FIXTURE(Spins, "spins: a loop that only seems to work keeps its breakpoint") {
   for (const auto& [pass, most_finds] :
