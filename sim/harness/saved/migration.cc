@@ -126,19 +126,21 @@ void was_named_by_library(const Renaming& its) {
   const std::string said =
       endings::without_numbers(old.message.empty() ? old.wording : old.message);
   if (its.name.has_passed || !seen.kind.empty() || seen.message.empty()) return;
-  if (seen.line != 0) {
+  const bool had_templates = said != seen.message && said.ends_with(seen.message) &&
+                             seen.message.starts_with("Assertion '");
+  if (seen.line != 0) {  // as in a stripped program
     const std::optional<reports::SourceLine>& source = its.failure.finding.source;
-    if (source && !endings::is_users_file(source->file) &&
-        (old.message.empty() || said == seen.message))
-      old.message = seen.message;
-    return;
+    if (!source || endings::is_users_file(source->file)) return;
+    if (old.message.empty() || said == seen.message) old.message = seen.message;
+    if (!had_templates || old.line != 0) return;
+  } else {
+    if (seen.functions.empty() || !said.ends_with(seen.message)) return;
+    if (!(had_templates && old.functions == std::vector{seen.functions.front()}) &&
+        (old.line == 0 || !old.functions.empty()))
+      return;
   }
-  if (seen.functions.empty() || !said.ends_with(seen.message)) return;
-  const bool had_templates = said != seen.message && seen.message.starts_with("Assertion '") &&
-                             old.functions == std::vector{seen.functions.front()};
-  if (!had_templates && (old.line == 0 || !old.functions.empty())) return;
   old.file = seen.file;
-  old.line = 0;
+  old.line = seen.line;
   old.message = seen.message;
   old.functions = seen.functions;
   old.wording = seen.wording;

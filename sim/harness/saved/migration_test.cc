@@ -150,6 +150,11 @@ TEST_CASE("migration: a name of many bugs becomes that of the file's own run, an
   SUBCASE("a library's templates") {
     old = {.message = "* T& optional<T>::operator*(): " + index, .functions = {"f"}};
   }
+  SUBCASE("a library's templates in a stripped program") {
+    old = {.message = "* T& optional<T>::operator*(): " + index, .functions = {"a+0x2945"}};
+    seen = failure({.message = index, .file = "optional", .line = 1251});
+    seen.finding.source = {"/usr/include/c++/16/optional", 1251};
+  }
   SUBCASE("a library's line without a message") {
     old.message.clear();
     seen = failure({.message = "no", .file = old.file, .line = old.line});

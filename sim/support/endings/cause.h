@@ -46,6 +46,8 @@ struct Cause {
   std::string test = {};     // "TestParts/b"
   bool quotes_code = false;  // the message is the condition, without any value of this run
 
+  bool is_precondition = false;  // of a contract: the source is not where the mistake is
+
   // These three say how a process would end after this report.
   std::optional<int> exit_code = {};  // nothing: the report does not lead to an exit by itself
   bool may_abort = false;

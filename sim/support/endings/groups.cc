@@ -151,7 +151,8 @@ std::set<std::string> lines_of(const Finding& finding) {
 
 bool has_users_line(const Cause& cause, const Frames& frames) {
   const std::optional<reports::SourceLine> source = reports::source_at(cause.source);
-  if (cause.source.empty() || (source && !is_users_file(source->file))) return false;
+  if (cause.source.empty() || cause.is_precondition || (source && !is_users_file(source->file)))
+    return false;
   // The assert() of an installed library prints a relative path, so only the stack shows whose it
   // is.
   const auto asserting = std::ranges::find_if(

@@ -5,8 +5,8 @@
 //   KeyError, the two innermost functions of the user's code, and the file of the innermost one;
 //   without such functions, by its message;
 // - an assertion, a contract, or a panic of Rust: by its message, and its line or innermost
-//   function. All callers of a library share its lines, so the user's two innermost functions
-//   replace such a line. It stays only where there is no stack;
+//   function. All callers share the lines of a library, and that of a precondition, so the user's
+//   two innermost functions replace such a line. It stays only where there is no stack;
 // - any other exit: by the exit code, its message, and an exception that comes right before that;
 //   if it has no message, by the two functions that called exit().
 //
@@ -45,7 +45,8 @@ std::set<std::string> lines_of(const Frames& frames);
 // edit shifts them, so they count only within one build.
 std::set<std::string> lines_of(const Finding& finding);
 
-// Returns whether `cause` names a source line of the user's code. `frames` are its stack, if known.
+// Returns whether `cause` names a source line of the user's code that is itself at fault. `frames`
+// are its stack, if known.
 bool has_users_line(const Cause& cause, const Frames& frames = {});
 
 // Returns the Finding for a failed check, without a signature.

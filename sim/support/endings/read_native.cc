@@ -84,6 +84,7 @@ void read_libc(const Output& output, Causes& found) {
       cause.message = "contract violation: " + between(line, " at " + cause.source + ": ");
       cause.headline = cause.place() + ": " + cause.message;
       cause.quotes_code = true;
+      cause.is_precondition = output[at + 1].contains("assertion_kind: pre");
       cause.end = at + (output[at + 2].starts_with("terminate called without") ? 3 : 2);
     } else if (line.starts_with("Assertion failed: ")) {  // musl
       cause.kind = Cause::Kind::assertion;
