@@ -19,6 +19,16 @@ const LinePattern& claim_of_lead() {
   return pattern;
 }
 
+// The nodes print a secret's value, so no pattern may have its placeholder.
+constexpr std::string_view kSecret = "0secret0";
+
+std::string with_secrets_as_words(std::string line) {
+  static const LinePattern placeholder(R"(\{secret:[^}]*\})");
+  for (std::string found; !(found = placeholder.match_in(line)).empty();)
+    line.replace(line.find(found), found.size(), kSecret);
+  return line;
+}
+
 // Returns an expression for `text`, in which each word with a digit may vary.
 std::string with_varying_words(std::string_view text) {
   static const LinePattern varying(R"(\w*\d\w*)");
@@ -28,7 +38,7 @@ std::string with_varying_words(std::string_view text) {
     const std::size_t at = word.empty() ? text.size() : text.find(word);
     expression += with_backslashes(text.substr(0, at), R"(\^$.|?*+()[{)");
     if (word.empty()) return expression;
-    expression += R"(\w+)";
+    expression += word.contains(kSecret) ? ".+?" : R"(\w+)";
     text.remove_prefix(at + word.size());
   }
 }
@@ -126,7 +136,7 @@ std::string propose_leader(std::span<const NodeLine> lines, std::span<const Seen
   std::set<std::string> tried{""};
   std::string latest;
   for (const NodeLine& line : lines) {
-    const std::string words = part.match_in(line.text);
+    const std::string words = part.match_in(with_secrets_as_words(line.text));
     if (words.empty() || denial.is_in(line.text)) continue;
     const std::string claim = claim_of_lead().match_in(line.text);
     for (const std::string& text : {claim, words}) {
@@ -143,7 +153,7 @@ std::string propose_leader(std::span<const NodeLine> lines, std::span<const Seen
 std::string propose_leads(std::span<const NodeLine> lines) {
   std::set<std::string> tried{""};
   for (const NodeLine& line : lines)
-    if (std::string pattern = leads_pattern_of(line.text);
+    if (std::string pattern = leads_pattern_of(with_secrets_as_words(line.text));
         tried.insert(pattern).second && has_one_node_per_term(pattern, lines))
       return pattern;
   return {};
@@ -155,7 +165,7 @@ std::string propose_applied(std::span<const NodeLine> lines) {
   std::string best;
   std::size_t most_shared = 0;
   for (const NodeLine& line : lines) {
-    const std::string start = applied_pattern_of(line.text);
+    const std::string start = applied_pattern_of(with_secrets_as_words(line.text));
     if (tried.size() > kMostForms || !tried.insert(start).second) continue;
     for (const std::string& pattern : {start + "[ :,]+{entry}", start})
       if (const std::size_t shared = shared_indexes(pattern, lines); shared > most_shared)

@@ -321,6 +321,21 @@ TEST_CASE("init: measures a failover, and none where one node is needed") {
     CHECK_FALSE(has(programs.out, key));
 }
 
+TEST_CASE("init: no pattern of a leader's line has the placeholder of a secret") {
+  for (const auto& [words, pattern] :
+       {std::pair{"role=leader in=hunter-two", R"("leader": "role=leader in")"},
+        {"leads in=hunter-two", R"("leads": "leads in=.+? \\(\\w+, term {term}")"}}) {
+    Programs programs;
+    std::string source = kBully;
+    programs.compile_main(source.replace(source.find("leads (n%d"), 5, words));
+    programs.write("secret.env", "TOKEN=hunter-two\n");
+    programs.write("system.json", R"({"nodes": 3, "run": "./node {id} 1000 {address}",
+        "client": "resp://{address}:6379", "env_file": "secret.env"})");
+    REQUIRE(programs.run("$Q init --measure system.json") == 0);
+    CHECK(has(programs.text_of("system.json") + programs.out + programs.err, pattern));
+  }
+}
+
 // Confirms a write after argv[1] ms, or after argv[2] ms while a node is down, if no more than
 // argv[3] of the argv[4] nodes are. With argv[5] "waits", it waits for all nodes at its start.
 // With "even", it needs node 2 or node 4.
