@@ -11,6 +11,7 @@
 #include "sim/harness/world/cannot_run.h"
 #include "sim/linux/cpu/processor.h"
 #include "sim/linux/kernel/installed_files.h"
+#include "sim/program/cluster/guessed_bodies.h"
 #include "sim/program/preflight/idle_nodes.h"
 #include "sim/program/preflight/trial_run.h"
 #include "sim/program/simulated_cluster.h"
@@ -298,7 +299,8 @@ NodeSet ProgramKind::find_applying_nodes() const try {
 
 // The trial has enough requests to read back new and overwritten values of each node.
 const std::vector<std::uint64_t>& ProgramKind::find_harmless_signs() const try {
-  constexpr std::int64_t kClients = 4, kKeys = 4, kWrites = 16, kReadsPercent = 75;
+  constexpr std::int64_t kClients = 4, kKeys = 4, kLeastWrites = 16, kWritesPerNode = 8,
+                         kReadsPercent = 75;
   if (harmless_signs_) return *harmless_signs_;
   std::vector<std::uint64_t>& signs = harmless_signs_.emplace();
   if (!system_.speaks_http() || !system_.http_client().statuses.confirmed_body.empty())
@@ -309,19 +311,23 @@ const std::vector<std::uint64_t>& ProgramKind::find_harmless_signs() const try {
   std::set<std::uint64_t> found;
   bool have_verdicts = true;
   for (Scenario trial : with_each_choice(calm())) {
-    trial.file = "a trial of the answers to writes";  // for the line of progress
-    const std::int64_t writes = std::min(kWrites, system_.max_writes);
-    trial.workload.writes = {writes, writes};
+    trial.file = kAnswersTrial;
     const std::int64_t clients = std::min<std::int64_t>(kClients, system_.max_clients);
     trial.workload.clients = {clients, clients};
     if (system_.has_registers() && system_.is_linearizable) {  // or else the final reads find all
       trial.workload.keys = {kKeys, kKeys};
       trial.workload.reads_percent = kReadsPercent;
     }
-    const RunResult run =
-        run_one(*this, trial, trial.seed, {.checks_repeats = false, .finds_cause_of_loss = false});
-    have_verdicts = have_verdicts && !run.is_given_up();
-    found.insert_range(run.coverage.harmless_signs);
+    for (std::int64_t nodes = system_.sizes.min; nodes <= system_.sizes.max; ++nodes) {
+      if (system_.sizes.min < system_.sizes.max) trial.cluster.nodes = {nodes, nodes};
+      const std::int64_t writes =
+          std::min(std::max(kLeastWrites, kWritesPerNode * nodes), system_.max_writes);
+      trial.workload.writes = {writes, writes};
+      const RunResult run = run_one(*this, trial, trial.seed,
+                                    {.checks_repeats = false, .finds_cause_of_loss = false});
+      have_verdicts = have_verdicts && !run.is_given_up();
+      found.insert_range(run.coverage.harmless_signs);
+    }
   }
   signs.assign_range(found);
   if (have_verdicts) entry.store(packed(signs));

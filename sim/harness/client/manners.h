@@ -17,7 +17,8 @@ enum class Retry : std::uint8_t {
 
 struct Manners {
   Retry retry = Retry::never;
-  NodeId only_node = {};  // none: any node may be asked
+  NodeId only_node = {};     // none: any node may be asked
+  bool takes_turns = false;  // a client sends each write to the next node first
   // A client gives up on a request after the write timeout plus this time.
   Duration patience = milliseconds(3000);
   // The wait before a client dials again. It doubles each time, up to `longest_pause`, until a

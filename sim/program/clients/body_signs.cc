@@ -23,7 +23,8 @@ constexpr std::size_t kLongestMessage = 500;
 
 struct Sign {
   std::string path, value;
-  std::string pattern;  // matches this sign, and similar ones, in the text of a body
+  // Matches this sign, and similar ones, in the text of a body. Empty: it may be a random id.
+  std::string pattern;
 };
 
 // Plain text is one string.
@@ -64,14 +65,22 @@ bool has_words_of_refusal(const std::string& text) {
   return words.is_in(text.substr(0, kLongestMessage));
 }
 
+// Returns whether the text is a sentence, or a name such as write_failed, ERR_IO or WriteError.
+bool is_made_of_words(const std::string& text) {
+  static const LinePattern words(
+      R"(\s|^(?:(?:[A-Z]{1,12}|[A-Za-z][a-z]{0,12}(?:[A-Z][a-z]{2,12})*)(?:[\W_]++|$))++$)");
+  return words.is_in(text.substr(0, kLongestMessage));
+}
+
 // `before` is a pattern for the text that precedes the value.
 void collect_signs(const JsonValue& value, const std::string& path, const std::string& before,
                    std::vector<Sign>& to) {
   static const LinePattern is_set(std::string("^") + kAnySetValue);
   if (value.flag() != nullptr && !*value.flag()) to.push_back({path, "false", before + "false"});
-  if (value.text() != nullptr && has_words_of_refusal(*value.text()))
-    to.push_back(
-        {path, outline_of(value), before + (path.empty() ? "" : R"("[^"]*)") + kWordsOfRefusal});
+  if (value.text() != nullptr && has_words_of_refusal(*value.text())) {
+    const std::string pattern = before + (path.empty() ? "" : R"("[^"]*)") + kWordsOfRefusal;
+    to.push_back({path, outline_of(value), is_made_of_words(*value.text()) ? pattern : ""});
+  }
   for (std::size_t nth = 0; value.list() != nullptr && nth < value.list()->size(); ++nth)
     collect_signs(
         (*value.list())[nth], path + '/' + std::to_string(nth),
@@ -136,7 +145,8 @@ WriteSigns signs_in(std::string_view body, std::string_view key, std::string_vie
     digest.add(as_bytes(sign.path + '\0' + sign.value));
     if (std::ranges::contains(harmless, digest.value())) continue;
     result.ambiguous.push_back(digest.value());
-    if (!std::ranges::contains(patterns, sign.pattern)) patterns.push_back(sign.pattern);
+    if (!sign.pattern.empty() && !std::ranges::contains(patterns, sign.pattern))
+      patterns.push_back(sign.pattern);
   }
   if (!patterns.empty()) result.ambiguity = ambiguity_of(whole, text, patterns);
   return result;

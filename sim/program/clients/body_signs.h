@@ -4,6 +4,9 @@
 // error, a `false`, or words such as "failed". It may refuse the write, or concern only a part of
 // the work, such as one replica. A sound store may even have it in every answer. So a sign is
 // harmless if the trial has seen it, with the same path and value, for a write that it read back.
+//
+// One random id in some thousands has "err" in it. Such a sign only makes its write's outcome
+// unknown, and is not reported.
 #pragma once
 
 #include <cstdint>
@@ -21,7 +24,7 @@ bool denies(const std::string& body);
 struct WriteSigns {
   bool refuses = false;
   std::vector<std::uint64_t> ambiguous = {};  // the digests of the signs that are not harmless
-  // If there are any: sentences that give the `confirmed_body` for each of their two meanings.
+  // If any is to be reported: sentences that give the `confirmed_body` for both of its meanings.
   std::string ambiguity = {};
 };
 

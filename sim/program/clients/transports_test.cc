@@ -189,6 +189,17 @@ TEST_CASE("http: a sign of refusal is harmless only with the same path and value
         signs_of("k1 is c1.1, no errors").ambiguous);
 }
 
+TEST_CASE("http: a sign within a random id is not reported") {
+  const auto signs_with = [](const std::string& id) {
+    return signs_of(R"({"id": ")" + id + "\"}");
+  };
+  for (const std::string id :
+       {"01JH7Z3K9MJEVT5ERR2FC8DFHQ", "V1StGXR8_err-myTa9kQz", "qX/Fail+wJk="})
+    CHECK_MESSAGE((signs_with(id).ambiguous.size() == 1 && signs_with(id).ambiguity.empty()), id);
+  for (const std::string words : {"failed", "ERR_IO", "WriteError", "write-failed", "error 17"})
+    CHECK_FALSE_MESSAGE(signs_with(words).ambiguity.empty(), words);
+}
+
 TEST_CASE("http: the first proposed confirmed_body rejects the sign, but not a harmless one") {
   for (const auto& [refusal, success] :
        {std::pair{R"({"SET": [false, false]})", R"({"SET": [true, false]})"},

@@ -19,7 +19,7 @@ namespace {
 Answer answer_of(const Request& request, const Reply& reply) {
   if (reply.kind == Reply::Kind::fail) return {Outcome::error};
   if (reply.kind == Reply::Kind::unknown)
-    return {.outcome = Outcome::lost, .is_ambiguous = !reply.ambiguity.empty()};
+    return {.outcome = Outcome::lost, .is_ambiguous = !reply.ambiguous_signs.empty()};
   if (request.op == OperationKind::del ||
       (request.op == OperationKind::set && (request.words.empty() || !reply.text)))
     return {Outcome::ok, RespReply{RespKind::simple, "OK"}};
@@ -71,6 +71,7 @@ void ClientMachines::equip(ClientsSettings& clients) {
   clients.has_del = system().has_deletes;
   clients.has_cas = system().has_cas;
   clients.manners = {.retry = Retry::if_harmless,
+                     .takes_turns = run_.scenario.file == kAnswersTrial,
                      .patience = failover + failover,
                      .pause = part(16),
                      .longest_pause = part(4),

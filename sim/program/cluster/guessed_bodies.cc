@@ -21,11 +21,13 @@ void GuessedBodies::note(const Request& request, const Reply& reply) {
     advice_[request.number] = "the answer " + shown(reply.literal) +
                               R"( counts as "no value"; if it is an error, give the client )"
                               "`missing_body`, and that status in `missing`";
-  } else if (!reply.ambiguity.empty()) {
+  } else if (!reply.ambiguous_signs.empty()) {
     const std::string job(workload::Jobs::submitted_by(request.value));
     if (run_.plan.faults.empty())
       unread_[{request.key, job.empty() ? request.value : job}] = reply.ambiguous_signs;
-    if (reports::first_ambiguous_answer(run_.observations) != nullptr) return;
+    if (reply.ambiguity.empty()) unconfirmed_ = shown(reply.literal);
+    if (reply.ambiguity.empty() || reports::first_ambiguous_answer(run_.observations) != nullptr)
+      return;
     const std::string answer =
         with_numbers_masked(shown(reply.literal.substr(reply.literal.find(' ') + 1)));
     run_.observations[{.kind = Observation::Kind::ambiguous_answer,

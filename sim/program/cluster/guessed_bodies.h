@@ -12,6 +12,9 @@
 
 namespace quorate::sim::program {
 
+// The name of the runs that find the harmless signs (body_signs.h), as the line of progress has it.
+inline constexpr const char* kAnswersTrial = "a trial of the answers to writes";
+
 class GuessedBodies {
  public:
   explicit GuessedBodies(const ProgramRun& run) : run_(run) {}

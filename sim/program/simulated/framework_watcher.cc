@@ -52,9 +52,9 @@ bool is_framework(const FileSystem& disk, const Process& process) {
     const std::string from_start = std::filesystem::path(first_folder_of(process)) / word;
     return whole_contents(disk, file ? file : regular_file_at(disk, process, from_start));
   };
-  if (without_folder(process.program) == "ctest") return true;
-  if (const auto named = framework_in_command(zero_terminated_words(process.command_line), script))
-    return *named != KnownFramework::none;
+  const Arguments words = zero_terminated_words(process.command_line);
+  if (is_other_test_runner(words)) return true;
+  if (const auto named = framework_in_command(words, script)) return *named != KnownFramework::none;
   const FileRef program = regular_file_at(disk, process, process.program);
   const auto search = [&]() -> std::string {
     return framework_in_program(whole_contents(disk, program)) == KnownFramework::none ? "" : "yes";

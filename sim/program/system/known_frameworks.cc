@@ -1,6 +1,8 @@
 #include "sim/program/system/known_frameworks.h"
 
 #include <algorithm>
+#include <filesystem>
+#include <set>
 #include <span>
 
 namespace quorate::sim::program {
@@ -24,6 +26,20 @@ std::size_t first_positional(const Arguments& words, StringList valued) {
   while (at < words.size() && words[at].starts_with('-'))
     at += std::ranges::contains(valued, words[at]) ? 2 : 1;
   return std::min(at, words.size());
+}
+
+Arguments with_module_apart(Arguments words) {
+  const std::size_t end = end_of_python_options(words);
+  for (std::size_t at = 1; at < end; ++at) {
+    const std::size_t letter = words[at].find_first_not_of("bBdEiIOPqsSuvx", 1);
+    if (!words[at].starts_with('-') || letter == std::string::npos || words[at][letter] != 'm')
+      continue;
+    Arguments apart{words[at].substr(0, letter), "-m", words[at].substr(letter + 1)};
+    std::erase_if(apart, [](const std::string& word) { return word.empty() || word == "-"; });
+    words.insert_range(words.erase(words.begin() + static_cast<std::ptrdiff_t>(at)), apart);
+    break;
+  }
+  return words;
 }
 
 std::size_t end_of_python_options(const Arguments& words) {
@@ -78,12 +94,25 @@ std::optional<KnownFramework> framework_in_command(
     return is_test ? node : none;
   }
   if (!starts_with_any(program, {"python", "pypy"})) return {};
+  if (const Arguments apart = with_module_apart(words); apart != words)
+    return framework_in_command(apart, script);
   const std::size_t end = end_of_python_options(words);
   const bool is_module = word(end) == "-m";
   if (is_module ? word(end + 1) == "pytest" : is_pytest_command(word(end))) return pytest;
   if (is_module ? word(end + 1) == "unittest" : calls_unittest_main(script(word(end))))
     return unittest;
   return {};  // a compiled test may have such a name, too
+}
+
+bool is_other_test_runner(const Arguments& words) {
+  static const std::set<std::string> runners{"ctest", "jest",    "mocha", "_mocha", "vitest", "ava",
+                                             "tap",   "jasmine", "tape",  "bats",   "prove"};
+  static const std::set<std::string> interpreters{"node", "nodejs", "bash", "perl"};
+  if (words.empty()) return false;
+  const std::string program = without_folder(words[0]);
+  if (program == "java") return std::ranges::contains(words, "org.junit.runner.JUnitCore");
+  const std::size_t at = interpreters.contains(program) ? first_file_of_node(words) : 0;
+  return at < words.size() && runners.contains(std::filesystem::path(words[at]).stem());
 }
 
 KnownFramework framework_in_program(std::string_view contents) {

@@ -33,12 +33,17 @@ enum class KnownFramework : std::uint8_t {
 // that a word names, or an empty string.
 std::optional<KnownFramework> framework_in_command(
     const Arguments& words, const std::function<std::string(const std::string& word)>& script);
+// Returns whether the command starts a runner of tests that `quorate test` can't divide into tests
+// by itself, such as jest.
+bool is_other_test_runner(const Arguments& words);
 // `contents` are the bytes of the executed file.
 KnownFramework framework_in_program(std::string_view contents);
 
 // Returns the index of the first argument that is not an option, or else words.size(). `valued`:
 // the options that take the next word.
 std::size_t first_positional(const Arguments& words, StringList valued);
+// Returns a command of Python with "-m" as a word of its own, as in "-B -m pytest" for "-Bmpytest".
+Arguments with_module_apart(Arguments words);
 // Returns where the options of the interpreter end: at "-m", "-c" or a script.
 std::size_t end_of_python_options(const Arguments& words);
 // Returns the index of the file after which Node reads no options.

@@ -168,7 +168,18 @@ TEST_CASE_FIXTURE(Scripts, "scripts: a retry, an expected failure and printed wo
 
 TEST_CASE_FIXTURE(Scripts, "scripts: pytest is known by its command" * Needs{"pytest-3"}) {
   write("test_sums.py", "def test_sum(): assert 1 + 1 == 3\n");
-  CHECK(warns("finally", "cp $here/test_sums.py .; pytest-3 -q test_sums.py | cat"));
+  for (const std::string command : {"pytest-3", "python3 -mpytest", "python3 -Bm pytest"})
+    CHECK_MESSAGE(warns("finally", "cp $here/test_sums.py .; " + command + " -q | cat"), command);
+}
+
+TEST_CASE_FIXTURE(Scripts, "scripts: a runner is known by its name" * Needs{"node"}) {
+  for (const std::string name : {"mocha", "jest.js", "vitest.mjs", "probe.js"}) {
+    write(name, "process.exit(1)");
+    CHECK_MESSAGE(warns("finally", "node $here/" + name + " | cat") == (name != "probe.js"), name);
+  }
+  write("bats", "exit 1");
+  CHECK(warns("finally", "bash $here/bats | cat"));
+  CHECK_FALSE(warns("finally", "grep -q mocha $here/mocha; ls jest; true"));
 }
 
 struct CompiledSuite : Scripts {
@@ -356,6 +367,14 @@ TEST_CASE_FIXTURE(Systems, "ambiguous answers: signs that the trial has read bac
   system["promises"] = "keeps_writes";
   CHECK(
       (sweep("envelopes.py {address} chatty_forgets", "s.json --seeds 2") == 1 && says("is lost")));
+}
+
+TEST_CASE_FIXTURE(Fronts,
+                  "ambiguous answers: the trial reads back those of each node" * Needs{"python3"}) {
+  system["nodes"] = {{"min", 3}, {"max", 5}};
+  scenario["cluster"]["nodes"] = 5;
+  scenario["workload"]["clients"] = 8;
+  CHECK_MESSAGE(sweep_fronts("tells_route") == 0, out, err);
 }
 
 TEST_CASE_FIXTURE(Systems, "lost writes: a known stale read hides none, whichever node is read" *

@@ -11,9 +11,11 @@ moving_shards  The same, but after 1.5 s node 1 leads all shards. This is sound.
 ranges         Nodes 1 and 2 serve the keys up to k15, and nodes 1 and 3 the others. This is sound.
 replicas       Three of five nodes serve each key, and node 2 gives up as in gives_up.
 routed_shards  Node 1 serves all keys. Node 3 leads them at first, and then node 2. This is sound.
+tells_route    Like sound, but each answer to a write says whether it was passed on. This is sound.
 
 A read of the empty key lists all keys.
 """
+import json
 import sys
 import time
 import zlib
@@ -64,7 +66,8 @@ def handle(path: str, value: str | None = None) -> Reply:
     if answer is None:
         has_given_up = has_given_up or MODE == "gives_up" or (MODE, ID) == ("replicas", 2)
         return 503, "no primary"
-    return found(answer) if value is None else (200, "")
+    route = json.dumps({"forwarded": ID != 1, f"node{ID}": False}) if MODE == "tells_route" else ""
+    return found(answer) if value is None else (200, route)
 
 
 serve(ADDRESS, handle, handle)
