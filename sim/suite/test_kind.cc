@@ -131,8 +131,9 @@ void TestKind::list_by_running(TestProgram& program) {
     options.on_results = [&](const TestResults& results) -> const Test& {
       ReportedTests reported{.tests = {}, .is_complete = results.is_complete};
       for (const TestResult& one : results.tests)
-        reported.tests.push_back(
-            {.name = one.name, .has_failed = one.state == TestResult::State::failed});
+        reported.tests.push_back({.name = one.name,
+                                  .selector = one.selector,
+                                  .has_failed = one.state == TestResult::State::failed});
       program.take_listed(reported.tests, /*runs_one_together=*/true);
       take_tests();
       for (auto&& [listed, test] : std::views::zip(reported.tests, program.tests()))

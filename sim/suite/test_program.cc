@@ -143,7 +143,8 @@ bool TestProgram::take_named(const std::string& name) {
   const bool may_be_changed =
       name.size() >= kLongestTestName || contains_any(name, {"\\", "?"}) ||
       contains_any(name.substr(start_of_parameters(name)), {"$", "{secret:"});
-  if (name.empty() || name == kNoName || name == kTogether || may_be_changed || host::is_file(name))
+  if (name.empty() || name == kNoName || name == kTogether || may_be_changed ||
+      host::is_file(name) || framework_->needs_selector(launch_.words))
     return false;
   tests_ = {{name, Test::Scope::selected, this, {name}, /*is_assumed=*/true}};
   return true;

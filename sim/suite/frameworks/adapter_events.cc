@@ -32,7 +32,8 @@ AdapterEvents::AdapterEvents(const Outputs& outputs) {
     if (event == "listed")
       listed.push_back({test, reading::json_line(reading::JsonList{listed.size(), test})});
     if (kStates.contains(event))
-      results[test] = {test, kStates.at(event), texts["reason"], texts["waited"] == "yes"};
+      results[test] = {test, kStates.at(event), texts["reason"], texts["waited"] == "yes",
+                       texts["selector"]};
     results.is_complete = results.is_complete || event == "done";
   }
 }

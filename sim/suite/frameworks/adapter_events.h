@@ -3,7 +3,7 @@
 //   {"event": "skipped", "test": "test_log.py::test_sync", "reason": "no disk"}
 //
 // The events are `listed`, `running`, `passed`, `failed` and `skipped`, and last `done`.
-// "waited": "yes" sets TestResult::has_waited.
+// "waited": "yes" sets TestResult::has_waited, and "selector" TestResult::selector.
 #pragma once
 
 #include "sim/suite/frameworks/framework.h"

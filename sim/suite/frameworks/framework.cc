@@ -39,7 +39,7 @@ std::vector<ListedTest> Framework::list_by_running(Launch launch, const Lister& 
   ask_for_results(launch);
   std::vector<ListedTest> listed;
   for (const TestResult& test : results(run(launch, /*may_fail=*/true)).tests)
-    listed.push_back({test.name});
+    listed.push_back({test.name, test.selector});
   return listed;
 }
 
@@ -56,7 +56,7 @@ const Framework* framework_of(const Launch& launch, std::string_view contents) {
       launch.words, [&launch](const std::string& word) { return text_of_script(launch, word); });
   // A compiled test may be called `node`, too.
   switch (named && *named != KnownFramework::none ? *named : framework_in_program(contents)) {
-    case KnownFramework::pytest: return pytest_for(launch.words);
+    case KnownFramework::pytest: return pytest_for(with_module_apart(launch.words));
     case KnownFramework::unittest: return unittest_tests();
     case KnownFramework::node: return node_tests();
     case KnownFramework::junit: return junit_tests();

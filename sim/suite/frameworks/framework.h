@@ -57,6 +57,7 @@ struct TestResult {
   std::string skip_reason = {};
   // It has taken more simulated time than a test that only computes. Only for Progress::none.
   bool has_waited = false;
+  std::string selector = {};  // for ListedTest, if a run lists the tests
 };
 
 struct TestResults {
@@ -120,6 +121,9 @@ class Framework {
   // must be given the files that select() adds. With `switches_often`, its runtime lets another
   // thread run as soon as one wants to.
   virtual void wait_for_choice(Launch& /*launch*/, bool /*switches_often*/) const {}
+  // Returns whether select() needs ListedTest::selector to stay within the user's selection. Only
+  // for FrameworkTraits::lists_by_running.
+  virtual bool needs_selector(Arguments /*words*/) const { return false; }
   // Returns whether the user's arguments ask only for the list of tests.
   virtual bool only_lists(const Arguments& /*words*/) const { return false; }
 

@@ -46,7 +46,7 @@ class NodeTests final : public Framework {
 
   void select(Launch& launch, const ListedTest& test) const override {
     Arguments& words = launch.words;
-    take_option(words, "-test-name-pattern");
+    const bool has_pattern = !take_option(words, kPattern).empty();
     remove_coverage(launch);
     std::string name = test.name;
     if (const std::string file = name.substr(0, name.find("::"));
@@ -58,8 +58,16 @@ class NodeTests final : public Framework {
       name.erase(0, file.size() + 2);
       if (name.empty()) return;
     }
+    const bool needs_suites = has_pattern && !test.selector.empty();
     words.insert(words.begin() + 1,
-                 "--test-name-pattern=^" + with_backslashes(name, R"(\^$.*+?()[]{}|/)") + '$');
+                 "--test-name-pattern=" +
+                     (needs_suites ? test.selector
+                                   : '^' + with_backslashes(name, R"(\^$.*+?()[]{}|/)") + '$'));
+  }
+
+  // The user's pattern may choose one of several suites whose tests have the same names.
+  bool needs_selector(Arguments words) const override {
+    return !take_option(words, kPattern).empty();
   }
 
   TestResults results(const Outputs& outputs) const override {
@@ -68,6 +76,7 @@ class NodeTests final : public Framework {
 
  private:
   static constexpr int kBadOptionExitCode = 9;
+  static constexpr const char* kPattern = "-test-name-pattern";
   static constexpr const char* kReporter = "quorate_reporter.js";
   static constexpr const char* kPreload = "quorate_list.js";
   // Fails each test before it begins, except in a process that only starts those of the files.

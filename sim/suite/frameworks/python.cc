@@ -92,6 +92,7 @@ class Unittest final : public PythonTests {
   void ask_for_results(Launch& launch) const override {
     add_exchange(launch);
     launch.files[kRunner] = kUnittestAdapter;
+    launch.words = with_module_apart(launch.words);
     const auto end = static_cast<std::ptrdiff_t>(end_of_python_options(launch.words));
     launch.words.insert(launch.words.begin() + end, exchange_path(kRunner));
   }

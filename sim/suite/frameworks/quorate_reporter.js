@@ -1,7 +1,7 @@
 // quorate's reporter for node:test. It writes the events of adapter_events.h.
 //
-// A test is one that is inside of nothing but suites. Node selects tests by their own name alone,
-// so those of one file that have the same name count as one.
+// A test is one that is inside of nothing but suites. Those of one file that have the same name
+// count as one. Its selector is a pattern for those that have run, with the names of their suites.
 'use strict';
 
 const fs = require('fs');
@@ -11,7 +11,7 @@ const path = require('path');
  * @typedef {{name: string, nesting: number, file?: string, line?: number,
  *            skip?: string | boolean, todo?: string | boolean,
  *            details?: {type?: string, duration_ms?: number}}} Data
- * @typedef {{event: string, test: string, reason: string, waited?: string}} End
+ * @typedef {{event: string, test: string, reason: string, waited?: string, full?: string}} End
  */
 
 const GRAVITY = ['skipped', 'passed', 'running', 'failed'];
@@ -28,8 +28,10 @@ const started = new Set();
 const ended = [];
 /** @type {Map<string, Data>} The tests that have begun and not ended, by their places. */
 const running = new Map();
-/** @type {Map<string, string>} The last event of each test. */
+/** @type {Map<string, End>} The gravest end of each test. */
 const told = new Map();
+/** @type {Map<string, Set<string>>} The patterns of each test's full names. */
+const patterns = new Map();
 
 /**
  * Node reports a whole file as a test if it fails outside of its tests, or if none has run.
@@ -40,10 +42,14 @@ function isFile(data) {
 }
 
 /** @param {End} end */
-function tell(end) {
-  if (GRAVITY.indexOf(end.event) < GRAVITY.indexOf(told.get(end.test) ?? end.event)) return;
-  told.set(end.test, end.event);
-  fs.appendFileSync(EVENTS, JSON.stringify(end) + '\n');
+function tell({ full, ...end }) {
+  const own = patterns.get(end.test) ?? new Set();
+  if (full !== undefined) own.add('^' + full.replace(/[\\^$.*+?()[\]{}|/]/g, '\\$&') + '$');
+  patterns.set(end.test, own);
+  const earlier = told.get(end.test) ?? end;
+  const gravest = GRAVITY.indexOf(end.event) < GRAVITY.indexOf(earlier.event) ? earlier : end;
+  told.set(end.test, gravest);
+  fs.appendFileSync(EVENTS, JSON.stringify({ ...gravest, selector: [...own].join('|') }) + '\n');
 }
 
 /**
@@ -75,8 +81,10 @@ function add(data, hasPassed) {
     own = { ...own, event: 'skipped', reason: 'it has reported no test; it may have exited early' };
   const isSuite = data.details?.type === 'suite';
   const isEmpty = hasPassed && (isFile(data) ? HAS_PATTERN : isSuite && own.event === 'passed');
-  const ownEnds = isEmpty || NOT_SELECTED.includes(own.reason) ? [] : [own];
-  const ends = isSuite && parts.length > 0 ? parts : ownEnds;
+  const ownEnds = isEmpty || NOT_SELECTED.includes(own.reason) ? [] : [{ ...own, full: data.name }];
+  const ends = isSuite && parts.length > 0
+    ? parts.map((one) => ({ ...one, full: `${data.name} ${one.full}` }))
+    : ownEnds;
   if (data.nesting === 0) ends.forEach(tell);
   else ended[data.nesting] = [...(ended[data.nesting] ?? []), ...ends];
 }

@@ -152,6 +152,9 @@ if __name__ == "__main__": unittest.main()
       "exit 1; test_sums.Stored.test_load skipped (no database); test_sums.Sums.test_right passed; "
       "test_sums.Sums.test_rows failed; (all together) failed");
   CHECK(nlohmann::json::parse(out).at("failures").size() == 1);
+  for (const std::string module : {"-munittest", "-Bm unittest", "-Bmunittest"})
+    CHECK(outcomes("-- python3 " + module + " test_sums.Stored") ==
+          "exit 4; test_sums.Stored.test_load skipped (no database)");
   CHECK(outcomes("-- python3 -W error test_sums.py Stored") ==
         "exit 4; Stored.test_load skipped (no database)");
   write("cycle.py", R"(import gc, unittest, weakref
@@ -199,6 +202,19 @@ TEST_CASE_FIXTURE(Suites, "node:test: an endless test costs only its own verdict
   CHECK(outcomes("--seeds 1 -- node --test") ==
         "exit 1; a.test.js::endless undecided; a.test.js::next passed; b.test.js::wrong failed; "
         "(all together) undecided");
+}
+
+TEST_CASE_FIXTURE(Suites, "node:test: a namesake outside the pattern stays out" * Needs{"node"}) {
+  write("a.test.js", R"(const { describe, it } = require("node:test");
+    for (const kind of ["in memory [1]", "in memory [2]", "postgres"])
+      describe(kind, () => {
+        it("saves", () => { if (kind == "postgres") throw Error("no server"); });
+        it("loads", () => { if (kind.endsWith("2]")) throw Error("stale"); });
+      });)");
+  const std::string command = " -- node --test --test-name-pattern='^in memory'";
+  CHECK(outcomes("--seeds 1" + command) ==
+        "exit 1; a.test.js::loads failed; a.test.js::saves passed; (all together) failed");
+  CHECK(run("$Q run --seed 0 --test a.test.js::saves" + command) == 0);
 }
 
 TEST_CASE_FIXTURE(Suites, "node:test: a named test needs no list" * Needs{"node"}) {
