@@ -132,10 +132,13 @@ void TestProgram::take_listed(const std::vector<ListedTest>& all, bool runs_one_
     tests_.push_back({name, Test::Scope::selected, this, listed});
   }
   std::ranges::sort(tests_, {}, &Test::name);
-  if (tests_.size() == 1 && !framework_->traits.lists_by_running)
-    tests_.front().scope = Test::Scope::only;
+  if (tests_.size() == 1 && !can_take_named()) tests_.front().scope = Test::Scope::only;
   if ((tests_.size() > 1 || runs_one_together) && options_.runs_together)
     tests_.push_back({prefix_ + kTogether, Test::Scope::together, this});
+}
+
+bool TestProgram::can_take_named() const {
+  return framework_->traits.lists_by_running && !framework_->needs_selector(launch_.words);
 }
 
 bool TestProgram::take_named(const std::string& name) {
@@ -144,7 +147,7 @@ bool TestProgram::take_named(const std::string& name) {
       name.size() >= kLongestTestName || contains_any(name, {"\\", "?"}) ||
       contains_any(name.substr(start_of_parameters(name)), {"$", "{secret:"});
   if (name.empty() || name == kNoName || name == kTogether || may_be_changed ||
-      host::is_file(name) || framework_->needs_selector(launch_.words))
+      host::is_file(name) || !can_take_named())
     return false;
   tests_ = {{name, Test::Scope::selected, this, {name}, /*is_assumed=*/true}};
   return true;

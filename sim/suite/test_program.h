@@ -103,6 +103,7 @@ class TestProgram {
   bool passes_calmly() const { return run_calmly(launch_).status == 0; }
 
  private:
+  bool can_take_named() const;
   std::string name_for(const std::string& listed) const;
   std::vector<ListedTest> list(const Launch& launch) const;
   bool has_tests_without_list(bool may_select_none) const;

@@ -21,6 +21,7 @@ const EVENTS = path.join(__dirname, 'events');
 const LEAST_WAIT_MS = 0.5;
 const FOLDER = process.cwd();
 const HAS_PATTERN = process.execArgv.some((word) => word.startsWith('--test-name-pattern'));
+const MATCHES_FULL_NAMES = parseInt(process.versions.node) >= 22;
 
 /** @type {Set<string | undefined>} The files that `node --test` has started. */
 const started = new Set();
@@ -44,7 +45,8 @@ function isFile(data) {
 /** @param {End} end */
 function tell({ full, ...end }) {
   const own = patterns.get(end.test) ?? new Set();
-  if (full !== undefined) own.add('^' + full.replace(/[\\^$.*+?()[\]{}|/]/g, '\\$&') + '$');
+  if (full !== undefined && MATCHES_FULL_NAMES)
+    own.add('^' + full.replace(/[\\^$.*+?()[\]{}|/]/g, '\\$&') + '$');
   patterns.set(end.test, own);
   const earlier = told.get(end.test) ?? end;
   const gravest = GRAVITY.indexOf(end.event) < GRAVITY.indexOf(earlier.event) ? earlier : end;
