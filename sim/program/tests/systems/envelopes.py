@@ -1,11 +1,12 @@
 """A store in memory for one node, whose successful answers to a write have signs of refusal.
 
-    envelopes.py ADDRESS busy|full|degraded|chatty|forgets|chatty_forgets
+    envelopes.py ADDRESS busy|full|degraded|chatty|ids|forgets|chatty_forgets
 
 busy      It refuses every third write, with a nested error. This is sound.
 full      The same, with `false` in a list. This is sound.
 degraded  For a value of 16 bytes or more it reports a lost replica, but stores it. This is sound.
 chatty    It stores each value, but each answer has such signs, and an echo. This is sound.
+ids       Each answer has an id, and every third one has "ERR" in it. This is sound.
 forgets   Like busy, but it also drops the fifth write, which it confirms. So does chatty_forgets.
 """
 import itertools
@@ -31,6 +32,8 @@ def put(key: str, value: str) -> Reply:
         return 200, '{"SET": [true, "OK"]}'
     if MODE == "degraded" and len(value) >= 16:
         return 200, '{"status": "ok", "replicas": [{"error": "down"}]}'
+    if MODE == "ids":
+        return 200, json.dumps({"id": f"01JH7{'ERR' if nth % 3 == 0 else 'KMV'}2FC{nth:04}"})
     if MODE.startswith("chatty"):
         return 200, json.dumps({"created": is_new, "replaced": not is_new, "index": nth,
                                 "note": f"{key} is {value}, without errors",
