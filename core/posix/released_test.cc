@@ -41,6 +41,7 @@ TEST_CASE("released: the data folders of earlier releases open, and take further
   SUBCASE("format 2") { commit = "e8e1cd2"; }
   SUBCASE("format 3") { commit = "0f543a6"; }
   SUBCASE("format 4") { commit = "bb5bc47"; }
+  SUBCASE("format 5, after kills") { commit = "927650c"; }
   SUBCASE("each log has a break that was repaired in place") { commit = "6817531_repaired"; }
   SUBCASE("then killed: one in doubt, and one corrupted again") { commit = "6817531_in_repair"; }
   for (const Profile profile : {Profile::ack_quorum, Profile::replicated_log}) {

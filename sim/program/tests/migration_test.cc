@@ -35,7 +35,8 @@ std::vector<Sample> samples() {
       {"0.5.0/known_exit", exits},
       {"0.5.0/known_test", "test --seeds 6 @ -- python3 -m unittest test_totals"},
       {"0.9.0/handled_panic/kept", "sweep two.json --seeds 1 --system panics.json", 1}};
-  for (const std::string release : {"0.5.0", "0.6.0", "0.7.0", "0.8.0", "0.9.0", "1.0.0"}) {
+  for (const std::string release :
+       {"0.5.0", "0.6.0", "0.7.0", "0.8.0", "0.9.0", "1.0.0", "1.1.0"}) {
     all.push_back({release + "/known", losses + "0.5.0/system.json"});
     for (const Sample& one : {Sample{release + "/known_match", exits},
                               Sample{release + "/store_failure.json", store, 1},

@@ -156,13 +156,17 @@ TEST_CASE_FIXTURE(Slots, "results: the files of commit 7e7124b keep their verdic
             "--failures known_match") == 0);
 }
 
-TEST_CASE_FIXTURE(Slots, "results: the files of commits 0acfa81 and 6817531 keep their verdicts") {
-  std::string release;
+TEST_CASE_FIXTURE(Slots, "results: the files of commits 0acfa81 to 927650c keep their verdicts") {
+  std::string release, failing = "14 of 20 runs";
   SUBCASE("0acfa81") { release = "0.9.0"; }
   SUBCASE("6817531") { release = "1.0.0"; }
+  SUBCASE("927650c") {
+    release = "1.1.0";
+    failing = "15 of 20 runs";
+  }
   REQUIRE(run("rm -r known results && cp -r '" QUORATE_SOURCE_ROOT "/sim/cli/released/" + release +
               "/.' .") == 0);
-  CHECK((run("$Q merge results/*") == 1 && says("14 of 20 runs")));
+  CHECK((run("$Q merge results/*") == 1 && says(failing)));
   build();
   const std::string sweep = "$Q sweep crashes power_cuts --system system.json --seeds 10";
   CHECK(run(sweep + " --failures known --deny known_covers_more") == 0);
