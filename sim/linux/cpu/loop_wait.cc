@@ -12,6 +12,7 @@ namespace {
 // No cycle that can be found has more passes. This many stops also cost about as much as finding
 // the loop again does.
 constexpr int kMostNewStates = 1024;
+constexpr std::int64_t kMostCycles = 100'000;  // these take about ten CPU seconds
 constexpr std::size_t kMostWordsOfWork = 64;
 // After a failed check the loop must be found again, which costs as much as hundreds of stops.
 constexpr std::int64_t kStopsPerFailedCheck = 256;
@@ -23,7 +24,7 @@ void LoopWait::resume(const Space& space, const Registers& registers) {
   if (const std::uint64_t words = digest_of_words(space); std::exchange(words_, words) != words) {
     states_.clear();
     if (resumed_.size() >= kMostNewStates) resumed_.clear();
-    resumed_.insert(digest_of_state(words, registers));
+    if (!resumed_.insert(digest_of_state(words, registers)).second) ++cycles_;
   }
   if (registers.rip == at_) add_state(registers);
 }
@@ -39,10 +40,14 @@ bool LoopWait::arrive(const Space& space, const Registers& registers) {
 bool LoopWait::is_over() const { return new_states_in_a_row_ > kMostNewStates; }
 
 bool LoopWait::may_have_work(const Space& space, const Registers& registers) const {
-  if (!has_stored_ || registers.rip != at_) return false;
-  const std::uint64_t words = digest_of_words(space);
-  return words != words_ && !resumed_.contains(digest_of_state(words, registers));
+  return has_stored_ && registers.rip == at_ && digest_of_words(space) != words_;
 }
+
+bool LoopWait::is_in_cycle(const Space& space, const Registers& registers) const {
+  return resumed_.contains(digest_of_state(digest_of_words(space), registers));
+}
+
+bool LoopWait::has_cycled_for_long() const { return cycles_ > kMostCycles; }
 
 bool LoopWait::begins_check() {
   if (--stops_until_check_ > 0 || is_checked_) return false;

@@ -30,10 +30,13 @@ class LoopWait {
   // Returns whether the thread has worked for so long that the wait is over.
   bool is_over() const;
   // Returns whether the thread takes its work from this loop, and another one has changed what it
-  // watches. Two threads that take turns would otherwise sleep through each other's steps. A state
-  // in which it has been resumed before is no work, or two threads that hammer one lock until they
-  // are stopped would never nap.
+  // watches. Two threads that take turns would otherwise sleep through each other's steps.
   bool may_have_work(const Space& space, const Registers& registers) const;
+  // Returns whether such a change has led to this state before. The threads may then only undo each
+  // other's stores, or else one of them counts in a place that is not watched.
+  bool is_in_cycle(const Space& space, const Registers& registers) const;
+  // Returns whether that has happened so often that the cycle may be endless.
+  bool has_cycled_for_long() const;
 
   // Returns whether to check the repeated state now.
   bool begins_check();
@@ -63,6 +66,7 @@ class LoopWait {
   std::set<std::uint64_t> resumed_;  // recent states that such a change has led to
   std::uint64_t words_ = 0, state_ = 0, checked_state_ = 0;  // digests
   int new_states_in_a_row_ = 0;
+  std::int64_t cycles_ = 0;
   bool has_stored_ = false;  // a pass has changed a watched word
   bool is_checked_ = false;  // no state is newer than the last check, which has found no work
   std::int64_t stops_per_check_ = kStopsPerCheck, stops_until_check_ = 0;

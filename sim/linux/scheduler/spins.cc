@@ -4,6 +4,7 @@
 #include <sys/syscall.h>
 
 #include <algorithm>
+#include <ranges>
 
 #include "sim/linux/kernel/limits.h"
 #include "sim/linux/kernel/trapped_instructions.h"
@@ -31,6 +32,15 @@ std::uint64_t digest_of_arrival(const Space& space, const GeneralRegisters& regi
   for (const auto one : kRegisterByNumber) digest.add(registers.*one);
   for (const Address word : loop.changing_words) digest.add(word_at(space, word).value_or(0));
   return digest.value();
+}
+
+// Returns whether a timer is set, or a thread waits for some time outside of a loop.
+bool awaits_time(const Machine& machine) {
+  return machine.next_timer_at != Time::never() ||
+         std::ranges::any_of(machine.threads | std::views::values, [](const Thread& thread) {
+           return (thread.state == ThreadState::waits || thread.state == ThreadState::naps) &&
+                  !thread.loop && thread.wait.deadline != Time::never();
+         });
 }
 
 }  // namespace
@@ -185,8 +195,15 @@ void SpinWatch::finish(const Stop& stop) {
     thread_.idle_pass.reset();
 }
 
-bool is_still_idle(const Process& process, const Thread& thread) {
-  if (!thread.idle_pass) return !thread.loop->may_have_work(*process.space, thread.registers);
+bool is_still_idle(const Machine& machine, const Thread& thread) {
+  const Process& process = machine.processes.at(thread.pid);
+  if (!thread.idle_pass) {
+    // Threads that hammer a lock until a sleeper stops them must nap, or that time never comes.
+    const LoopWait& loop = *thread.loop;
+    return !loop.may_have_work(*process.space, thread.registers) ||
+           (loop.is_in_cycle(*process.space, thread.registers) &&
+            (loop.has_cycled_for_long() || awaits_time(machine)));
+  }
   return thread.pending.empty() && process.pending.empty() &&
          thread.idle_pass->has_same_registers(thread.registers) &&
          thread.idle_pass->has_same_memory(*process.space);

@@ -161,6 +161,23 @@ TEST_CASE_FIXTURE(Spins, "spins: two threads that take turns do not sleep throug
   CHECK(output() == "1");
 }
 
+TEST_CASE_FIXTURE(Spins, "spins: a worker without a counter does not sleep through its turns") {
+  for (const std::string flags : {"-O0", "-O2"}) {
+    build(R"(
+      volatile long is_busy;
+      void* work(void* unused) { for (;;) if (is_busy) is_busy = 0; }
+      int main(void) {
+        pthread_t other;
+        const long began = now_us();
+        pthread_create(&other, 0, work, 0);
+        for (int turn = 0; turn < 1000; ++turn) for (is_busy = 1; is_busy;);
+        printf("%d", now_us() - began < 50000);
+      })",
+          flags);
+    CHECK_MESSAGE(output() == "1", flags);
+  }
+}
+
 TEST_CASE_FIXTURE(Spins, "spins: threads that only undo each other's stores take naps") {
   build(R"(
     volatile long stop, owner;
