@@ -46,7 +46,7 @@ function isFile(data) {
 function tell({ full, ...end }) {
   const own = patterns.get(end.test) ?? new Set();
   if (full !== undefined && MATCHES_FULL_NAMES)
-    own.add('^' + full.replace(/[\\^$.*+?()[\]{}|/]/g, '\\$&') + '$');
+    own.add('^' + full.trim().replace(/[\\^$.*+?()[\]{}|/]/g, '\\$&') + '$');
   patterns.set(end.test, own);
   const earlier = told.get(end.test) ?? end;
   const gravest = GRAVITY.indexOf(end.event) < GRAVITY.indexOf(earlier.event) ? earlier : end;
