@@ -320,13 +320,15 @@ const std::vector<std::uint64_t>& ProgramKind::find_harmless_signs() const try {
     }
     for (std::int64_t nodes = system_.sizes.min; nodes <= system_.sizes.max; ++nodes) {
       if (system_.sizes.min < system_.sizes.max) trial.cluster.nodes = {nodes, nodes};
-      const std::int64_t writes =
-          std::min(std::max(kLeastWrites, kWritesPerNode * nodes), system_.max_writes);
+      const std::int64_t wanted = std::max(kLeastWrites, kWritesPerNode * nodes);
+      const std::int64_t writes = std::min(wanted, system_.max_writes);
       trial.workload.writes = {writes, writes};
-      const RunResult run = run_one(*this, trial, trial.seed,
-                                    {.checks_repeats = false, .finds_cause_of_loss = false});
-      have_verdicts = have_verdicts && !run.is_given_up();
-      found.insert_range(run.coverage.harmless_signs);
+      for (std::int64_t made = 0; made < wanted; made += writes, ++trial.seed) {
+        const RunResult run = run_one(*this, trial, trial.seed,
+                                      {.checks_repeats = false, .finds_cause_of_loss = false});
+        have_verdicts = have_verdicts && !run.is_given_up();
+        found.insert_range(run.coverage.harmless_signs);
+      }
     }
   }
   signs.assign_range(found);

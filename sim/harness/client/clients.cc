@@ -276,8 +276,11 @@ void Clients::open(Client& client) {
   if (!unaware.is_none() && unaware != old_leader() && settings_.manners.has_hasty)
     request.gives_up_at = world_->now() + settings_.manners.between_tests;
   watch(client);
-  if (settings_.manners.takes_turns && request.is_write())
-    move_to(client, nth_of(asked_, client.number + client.writes));
+  if (settings_.manners.takes_turns && request.is_write()) {
+    const std::uint64_t first =
+        world_->choice().below(count_of(asked_), Purpose::client_node, client.number, 0);
+    move_to(client, nth_of(asked_, first + client.writes));
+  }
   move_to(client, request.pinned);
   request.number = begun_++;
   for (ClientListener* listener : listeners_) listener->began(request);

@@ -23,8 +23,8 @@ constexpr std::size_t kLongestMessage = 500;
 
 struct Sign {
   std::string path, value;
-  // Matches this sign, and similar ones, in the text of a body. Empty: it may be a random id.
-  std::string pattern;
+  std::string pattern;  // matches this sign, and similar ones, in the text of a body
+  bool may_be_id = false;
 };
 
 // Plain text is one string.
@@ -65,10 +65,10 @@ bool has_words_of_refusal(const std::string& text) {
   return words.is_in(text.substr(0, kLongestMessage));
 }
 
-// Returns whether the text is a sentence, or a name such as write_failed, ERR_IO or WriteError.
+// Returns whether the text is a sentence, or a name such as write_failed, ERR503 or IOError.
 bool is_made_of_words(const std::string& text) {
   static const LinePattern words(
-      R"(\s|^(?:(?:[A-Z]{1,12}|[A-Za-z][a-z]{0,12}(?:[A-Z][a-z]{2,12})*)(?:[\W_]++|$))++$)");
+      R"(\s|^(?:(?:[A-Z]++|[A-Z]{0,5}[a-z]++(?:[A-Z][a-z]{2,}+)*+)?\d*+(?:[\W_]++|$))++$)");
   return words.is_in(text.substr(0, kLongestMessage));
 }
 
@@ -77,10 +77,10 @@ void collect_signs(const JsonValue& value, const std::string& path, const std::s
                    std::vector<Sign>& to) {
   static const LinePattern is_set(std::string("^") + kAnySetValue);
   if (value.flag() != nullptr && !*value.flag()) to.push_back({path, "false", before + "false"});
-  if (value.text() != nullptr && has_words_of_refusal(*value.text())) {
-    const std::string pattern = before + (path.empty() ? "" : R"("[^"]*)") + kWordsOfRefusal;
-    to.push_back({path, outline_of(value), is_made_of_words(*value.text()) ? pattern : ""});
-  }
+  if (value.text() != nullptr && has_words_of_refusal(*value.text()))
+    to.push_back({path, outline_of(value),
+                  before + (path.empty() ? "" : R"("[^"]*)") + kWordsOfRefusal,
+                  !is_made_of_words(*value.text())});
   for (std::size_t nth = 0; value.list() != nullptr && nth < value.list()->size(); ++nth)
     collect_signs(
         (*value.list())[nth], path + '/' + std::to_string(nth),
@@ -144,9 +144,9 @@ WriteSigns signs_in(std::string_view body, std::string_view key, std::string_vie
     Digest digest;
     digest.add(as_bytes(sign.path + '\0' + sign.value));
     if (std::ranges::contains(harmless, digest.value())) continue;
+    result.may_be_ids = sign.may_be_id && (result.ambiguous.empty() || result.may_be_ids);
     result.ambiguous.push_back(digest.value());
-    if (!sign.pattern.empty() && !std::ranges::contains(patterns, sign.pattern))
-      patterns.push_back(sign.pattern);
+    if (!std::ranges::contains(patterns, sign.pattern)) patterns.push_back(sign.pattern);
   }
   if (!patterns.empty()) result.ambiguity = ambiguity_of(whole, text, patterns);
   return result;

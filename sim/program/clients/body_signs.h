@@ -6,7 +6,7 @@
 // harmless if the trial has seen it, with the same path and value, for a write that it read back.
 //
 // One random id in some thousands has "err" in it. Such a sign only makes its write's outcome
-// unknown, and is not reported.
+// unknown, and is not reported unless it recurs.
 #pragma once
 
 #include <cstdint>
@@ -24,8 +24,9 @@ bool denies(const std::string& body);
 struct WriteSigns {
   bool refuses = false;
   std::vector<std::uint64_t> ambiguous = {};  // the digests of the signs that are not harmless
-  // If any is to be reported: sentences that give the `confirmed_body` for both of its meanings.
+  // If there are any: sentences that give the `confirmed_body` for each of their two meanings.
   std::string ambiguity = {};
+  bool may_be_ids = false;  // each of them is in a string that is not made of words
 };
 
 // `key` and `value` are those of the write. An echo of them is no part of a sign.

@@ -112,7 +112,8 @@ Reply HttpInterpreter::outcome_of_write(const std::string& body, std::string_vie
             .text = "the answer has an error (see `confirmed_body`): " + body,
             .is_guessed = true,
             .ambiguity = signs.ambiguity,
-            .ambiguous_signs = signs.ambiguous};
+            .ambiguous_signs = signs.ambiguous,
+            .may_be_ids = signs.may_be_ids};
   }
   if (confirmed_body_.is_in(body)) return {};
   return {Reply::Kind::unknown, "`confirmed_body` is not in the answer: " + body};

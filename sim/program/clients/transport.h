@@ -28,9 +28,10 @@ struct Reply {
   int ambiguous_status = 0;    // the status that made a write unknown, since `confirmed` lacks it
   std::string unmatched = {};  // a body that counts as no value, since `value` finds nothing in it
   bool is_guessed = false;     // `kind` rests on words in the body, which no key explains
-  // For a write whose answer may or may not refuse it. Both are as in WriteSigns.
+  // For a write whose answer may or may not refuse it. These three are as in WriteSigns.
   std::string ambiguity = {};
   std::vector<std::uint64_t> ambiguous_signs = {};
+  bool may_be_ids = false;
   // A node has answered a built-in client with an error, other than a timeout or a redirect.
   bool is_error = false;
   bool is_unavailable = false;  // the HTTP status is 503

@@ -189,15 +189,16 @@ TEST_CASE("http: a sign of refusal is harmless only with the same path and value
         signs_of("k1 is c1.1, no errors").ambiguous);
 }
 
-TEST_CASE("http: a sign within a random id is not reported") {
-  const auto signs_with = [](const std::string& id) {
-    return signs_of(R"({"id": ")" + id + "\"}");
+TEST_CASE("http: a sign within a random id is told from one in words") {
+  const auto may_be_id = [](const std::string& id) {
+    return signs_of(R"({"id": ")" + id + "\"}").may_be_ids;
   };
-  for (const std::string id :
-       {"01JH7Z3K9MJEVT5ERR2FC8DFHQ", "V1StGXR8_err-myTa9kQz", "qX/Fail+wJk="})
-    CHECK_MESSAGE((signs_with(id).ambiguous.size() == 1 && signs_with(id).ambiguity.empty()), id);
-  for (const std::string words : {"failed", "ERR_IO", "WriteError", "write-failed", "error 17"})
-    CHECK_FALSE_MESSAGE(signs_with(words).ambiguity.empty(), words);
+  for (const char* id : {"01JH7Z3K9MJEVT5ERR2FC8DFHQ", "V1StGXR8_err-myTa9kQz", "qX/Fail+wJk="})
+    CHECK_MESSAGE(may_be_id(id), id);
+  for (const char* words : {"failed", "ERR_IO", "WriteError", "write-failed", "error 17", "IOError",
+                            "ERR503", "write_failed_e28", "replicationfailed", "java.io.IOError"})
+    CHECK_FALSE_MESSAGE(may_be_id(words), words);
+  CHECK_FALSE(signs_of(R"({"id": "7ERR2F", "stored": false, "next": "7ERR2G"})").may_be_ids);
 }
 
 TEST_CASE("http: the first proposed confirmed_body rejects the sign, but not a harmless one") {

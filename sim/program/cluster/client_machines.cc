@@ -19,7 +19,8 @@ namespace {
 Answer answer_of(const Request& request, const Reply& reply) {
   if (reply.kind == Reply::Kind::fail) return {Outcome::error};
   if (reply.kind == Reply::Kind::unknown)
-    return {.outcome = Outcome::lost, .is_ambiguous = !reply.ambiguous_signs.empty()};
+    return {.outcome = Outcome::lost,
+            .is_ambiguous = !reply.ambiguity.empty() && !reply.may_be_ids};
   if (request.op == OperationKind::del ||
       (request.op == OperationKind::set && (request.words.empty() || !reply.text)))
     return {Outcome::ok, RespReply{RespKind::simple, "OK"}};

@@ -21,13 +21,15 @@ void GuessedBodies::note(const Request& request, const Reply& reply) {
     advice_[request.number] = "the answer " + shown(reply.literal) +
                               R"( counts as "no value"; if it is an error, give the client )"
                               "`missing_body`, and that status in `missing`";
-  } else if (!reply.ambiguous_signs.empty()) {
+  } else if (!reply.ambiguity.empty()) {
     const std::string job(workload::Jobs::submitted_by(request.value));
     if (run_.plan.faults.empty())
       unread_[{request.key, job.empty() ? request.value : job}] = reply.ambiguous_signs;
-    if (reply.ambiguity.empty()) unconfirmed_ = shown(reply.literal);
-    if (reply.ambiguity.empty() || reports::first_ambiguous_answer(run_.observations) != nullptr)
+    if (reply.may_be_ids && seen_ids_.insert(reply.ambiguous_signs).second) {
+      unconfirmed_ = shown(reply.literal);
       return;
+    }
+    if (reports::first_ambiguous_answer(run_.observations) != nullptr) return;
     const std::string answer =
         with_numbers_masked(shown(reply.literal.substr(reply.literal.find(' ') + 1)));
     run_.observations[{.kind = Observation::Kind::ambiguous_answer,

@@ -4,6 +4,7 @@
 #pragma once
 
 #include <map>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -38,6 +39,7 @@ class GuessedBodies {
   // The signs of each ambiguous write that no read has found yet, by its key and value, or its job.
   std::map<std::pair<std::string, std::string>, std::vector<std::uint64_t>> unread_;
   std::vector<std::uint64_t> harmless_signs_;
+  std::set<std::vector<std::uint64_t>> seen_ids_;  // signs that may be in a random id
 };
 
 }  // namespace quorate::sim::program

@@ -312,7 +312,7 @@ class Surveyor {
           ask_http(is_write ? node.http_write : node.http_read, is_write, key);
       if (response.status == 0) return {Reply::Kind::unknown};
       Reply reply = HttpInterpreter(system_.http_client()).meaning_of(response, is_write, key);
-      if (!reply.ambiguous_signs.empty()) reply.kind = Reply::Kind::ok;  // only the read will tell
+      if (!reply.ambiguity.empty()) reply.kind = Reply::Kind::ok;  // only the read will tell
       return reply;
     }
     std::string line =

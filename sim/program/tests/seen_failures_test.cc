@@ -369,12 +369,21 @@ TEST_CASE_FIXTURE(Systems, "ambiguous answers: signs that the trial has read bac
       (sweep("envelopes.py {address} chatty_forgets", "s.json --seeds 2") == 1 && says("is lost")));
 }
 
+TEST_CASE_FIXTURE(Systems, "ambiguous answers: an id is reported if it recurs" * Needs{"python3"}) {
+  CHECK_MESSAGE(sweep("envelopes.py {address} ids", "s.json --seeds 2") == 0, out, err);
+  REQUIRE(run("sed -i 's/{nth:04}//; s/if not MODE.endswith.*/if nth % 3:/' envelopes.py") == 0);
+  CHECK((sweep("envelopes.py {address} ids", "s.json --seeds 2") == 4 && says("confirmed_body")));
+}
+
 TEST_CASE_FIXTURE(Fronts,
                   "ambiguous answers: the trial reads back those of each node" * Needs{"python3"}) {
   system["nodes"] = {{"min", 3}, {"max", 5}};
   scenario["cluster"]["nodes"] = 5;
   scenario["workload"]["clients"] = 8;
-  CHECK_MESSAGE(sweep_fronts("tells_route") == 0, out, err);
+  for (const int most_writes : {1000, 4}) {
+    system["max_writes"] = most_writes;
+    CHECK_MESSAGE(sweep_fronts("tells_route", "s.json --seeds 4 --allow idle_node") == 0, out, err);
+  }
 }
 
 TEST_CASE_FIXTURE(Systems, "lost writes: a known stale read hides none, whichever node is read" *
