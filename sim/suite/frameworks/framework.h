@@ -123,7 +123,7 @@ class Framework {
   virtual void wait_for_choice(Launch& /*launch*/, bool /*switches_often*/) const {}
   // Returns whether select() needs ListedTest::selector to stay within the user's selection. Only
   // for FrameworkTraits::lists_by_running.
-  virtual bool needs_selector(Arguments /*words*/) const { return false; }
+  virtual bool needs_selector(const Arguments& /*words*/) const { return false; }
   // Returns whether the user's arguments ask only for the list of tests.
   virtual bool only_lists(const Arguments& /*words*/) const { return false; }
 

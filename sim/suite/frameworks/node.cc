@@ -66,8 +66,9 @@ class NodeTests final : public Framework {
   }
 
   // The user's pattern may choose one of several suites whose tests have the same names.
-  bool needs_selector(Arguments words) const override {
-    return !take_option(words, kPattern).empty();
+  bool needs_selector(const Arguments& words) const override {
+    Arguments copy = words;
+    return !take_option(copy, kPattern).empty();
   }
 
   TestResults results(const Outputs& outputs) const override {
