@@ -399,7 +399,7 @@ class Turn {
   }
 
   void wake_unless_idle(Thread& thread) const {
-    if ((thread.idle_pass || thread.loop) && !is_still_idle(machine_, thread))
+    if ((thread.idle_pass || thread.loop) && !is_still_idle(machine_, thread, now_))
       thread.wait.deadline = std::min(thread.wait.deadline, now_);
   }
 

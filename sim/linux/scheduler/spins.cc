@@ -34,12 +34,14 @@ std::uint64_t digest_of_arrival(const Space& space, const GeneralRegisters& regi
   return digest.value();
 }
 
-// Returns whether a timer is set, or a thread waits for some time outside of a loop.
-bool awaits_time(const Machine& machine) {
+// Returns whether a timer is set, a thread is paused, or one waits for some time outside of a loop.
+bool awaits_time(const Machine& machine, Time now) {
   return machine.next_timer_at != Time::never() ||
-         std::ranges::any_of(machine.threads | std::views::values, [](const Thread& thread) {
-           return (thread.state == ThreadState::waits || thread.state == ThreadState::naps) &&
-                  !thread.loop && thread.wait.deadline != Time::never();
+         std::ranges::any_of(machine.threads | std::views::values, [now](const Thread& thread) {
+           const bool waits =
+               thread.state == ThreadState::waits || thread.state == ThreadState::naps;
+           return thread.held_until > now ||
+                  (waits && !thread.loop && thread.wait.deadline != Time::never());
          });
 }
 
@@ -195,14 +197,14 @@ void SpinWatch::finish(const Stop& stop) {
     thread_.idle_pass.reset();
 }
 
-bool is_still_idle(const Machine& machine, const Thread& thread) {
+bool is_still_idle(const Machine& machine, const Thread& thread, Time now) {
   const Process& process = machine.processes.at(thread.pid);
   if (!thread.idle_pass) {
     // Threads that hammer a lock until a sleeper stops them must nap, or that time never comes.
     const LoopWait& loop = *thread.loop;
     return !loop.may_have_work(*process.space, thread.registers) ||
            (loop.is_in_cycle(*process.space, thread.registers) &&
-            (loop.has_cycled_for_long() || awaits_time(machine)));
+            (loop.has_cycled_for_long() || awaits_time(machine, now)));
   }
   return thread.pending.empty() && process.pending.empty() &&
          thread.idle_pass->has_same_registers(thread.registers) &&

@@ -52,6 +52,6 @@ class SpinWatch {
 };
 
 // Returns whether the thread may go on napping. Requires Thread::idle_pass or Thread::loop.
-bool is_still_idle(const Machine& machine, const Thread& thread);
+bool is_still_idle(const Machine& machine, const Thread& thread, Time now);
 
 }  // namespace quorate::sim::program

@@ -187,8 +187,9 @@ TEST_CASE_FIXTURE(Spins, "spins: threads that only undo each other's stores take
       for (long n = 0; n < 2; ++n) pthread_create(&others[n], 0, hammer, (void*)(n + 1));
       usleep(50000), stop = 1;
     })");
-  REQUIRE_MESSAGE(run("$Q test --seeds 1 --jobs 1 --json -- ./node") == 0, out, err);
-  CHECK(nlohmann::json::parse(out).at("scenarios").at(0).at("cost") < 10'000);
+  // Some of these seeds pause the main thread before it sleeps.
+  REQUIRE_MESSAGE(run("$Q test --seeds 32 --jobs 1 --json -- ./node") == 0, out, err);
+  CHECK(nlohmann::json::parse(out).at("scenarios").at(0).at("cost") < 100'000);
 }
 
 // A loop that is mistaken for work loses its breakpoint, and is then found again.
