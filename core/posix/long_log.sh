@@ -9,8 +9,9 @@ source "$(dirname "$0")/three_members.sh"
 phase() { load "$1" 1 -n $((writes / 2)) -r 50 -d 100000 -c 2; }
 
 configure '"quorum": "majority_of_all"'
-start 1 2
+start 1 2 3  # with this quorum, a first start needs all
 await_service
+stop 3
 phase "a follower is down"
 start 3
 phase "it catches up"
