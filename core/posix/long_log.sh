@@ -5,6 +5,7 @@
 set -euo pipefail
 quorate=${1:?usage: long_log.sh QUORATE [WRITES] [PORT]} writes=${2:-12000} port=${3:-7400}
 names=(leader follower-1 follower-2)
+# shellcheck source=core/posix/three_members.sh
 source "$(dirname "$0")/three_members.sh"
 phase() { load "$1" 1 -n $((writes / 2)) -r 50 -d 100000 -c 2; }
 
