@@ -189,7 +189,8 @@ const Facts& StoreServers::decided(const World& world, NodeId node) const {
 
 void StoreServers::cut_short(const World& world, NodeId node) {
   if (is_foreign(node)) return;
-  nodes_[node.value() - 1].facts_done = driver_of(world, node)->facts().size();
+  done_ = driver_of(world, node)->facts();  // for checks of what leaves before the turn's end
+  nodes_[node.value() - 1].facts_done = done_.size();
 }
 
 void StoreServers::forget_undone(const Facts& facts, std::size_t done) {

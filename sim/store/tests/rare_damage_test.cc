@@ -656,4 +656,20 @@ TEST_CASE("rare damage: a leader answers a read in the turn that ends its repair
     "kills": true}]})");
 }
 
+TEST_CASE("rare damage: a node ends its repair and votes in a turn that a kill cuts short") {
+  passes(R"(
+    {"profile": "replicated_log", "seed": 17, "cluster": {"election_timeout_ms": {"min": 100,
+    "max": 150}, "eager_percent": 100, "gathers_percent": 100}, "network": {"delay": {"min": 80,
+    "max": 3000, "distribution": "long_tail"}, "split_percent": 0, "join_percent": 0,
+    "short_write_percent": 0, "batch_us": 250, "early_error_percent": 25}, "disk": {"sync":
+    {"min": 100, "max": 3000}, "page_sectors": 1}, "workload": {"writes": 1}, "faults":
+    [{"fault": "hold", "after": {"did": "vote"}, "node": "actor", "by_us": 200000}, {"fault":
+    "cut", "after": {"did": "ship"}, "node": "actor"}, {"fault": "crash", "at_ms": 115, "node":
+    "leader", "restart_after_ms": 20}, {"fault": "crash", "after": {"did": "ack"}, "node":
+    "actor", "restart_after_ms": 0, "kills": true}, {"fault": "crash", "at_us": 64329, "node":
+    "node-1", "restart_after_ms": 50, "kills": true}, {"fault": "pause", "at_ms": 100, "node":
+    "node-2", "for_ms": 20}, {"fault": "wipe_disk", "at_ms": 140, "node": "node-3"}, {"fault":
+    "crash", "at_us": 147144, "node": "node-3", "restart_after_ms": 20, "kills": true}]})");
+}
+
 }  // namespace rare_damage_test
