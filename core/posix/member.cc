@@ -103,7 +103,7 @@ Start start_in_folder(const MemberConfig& config, FileDisk& disk) {
 }
 
 // Returns whether the log has nothing of `generation` or an earlier one. If a repair ends so, no
-// member had the lost records, and the cluster has begun anew.
+// member had the lost records, and the cluster has started with an empty log.
 bool begins_after(const Wal& wal, Generation generation) {
   return wal.base().is_none() &&
          (wal.last_lsn().is_none() || wal.generation_at(Lsn(1)) > generation);

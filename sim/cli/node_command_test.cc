@@ -340,7 +340,7 @@ TEST_CASE("node: a lone member keeps its copy when the disk is full") {
   CHECK(fs::exists(site.copy()));
 }
 
-TEST_CASE("node: a copy stays if the cluster has begun anew without its records") {
+TEST_CASE("node: a copy stays if the cluster has started again without its records") {
   const BrokenSite site(2, "leader");
   fs::remove_all(site.data("follower-1"));
   fs::create_directory(site.data("follower-1"));

@@ -189,7 +189,7 @@ TEST_CASE("http: a sign of refusal is harmless only with the same path and value
         signs_of("k1 is c1.1, no errors").ambiguous);
 }
 
-TEST_CASE("http: a sign within a random id is told from one in words") {
+TEST_CASE("http: a random id that contains err is not an error message") {
   const auto may_be_id = [](const std::string& id) {
     return signs_of(R"({"id": ")" + id + "\"}").may_be_ids;
   };
